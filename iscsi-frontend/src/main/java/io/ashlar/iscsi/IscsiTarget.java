@@ -43,13 +43,6 @@ public final class IscsiTarget implements AutoCloseable {
         this.target = target;
     }
 
-    /** Starts a target with its own memory budget. */
-    public static IscsiTarget start(
-            IscsiTargetConfig config, VolumeService volumes, TransportLoops loops) {
-        return start(
-                config, volumes, new MemoryBudget(config.limits().nodeInFlightBytesMax()), loops);
-    }
-
     /**
      * Binds the portals and starts serving. Logins are rejected until the volumes are ready.
      *

@@ -3,6 +3,7 @@ package io.ashlar.iscsi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.volume.memory.MemoryBudget;
 import io.ashlar.volume.transport.TransportLoops;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -84,6 +85,7 @@ final class InitiatorsIT {
                                             RamTargetMain.NAME,
                                             IscsiLimits.DEFAULT),
                                     RamTargetMain.volumes(),
+                                    new MemoryBudget(IscsiLimits.DEFAULT.nodeInFlightBytesMax()),
                                     loops))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("127.0.0.1 port " + address.getPort())

@@ -2,6 +2,7 @@ package io.ashlar.iscsi;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.volume.Portal;
+import io.ashlar.volume.memory.MemoryBudget;
 import io.ashlar.volume.transport.TransportLoops;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -36,6 +37,7 @@ public final class RamTargetMain {
                                 NAME,
                                 IscsiLimits.DEFAULT),
                         volumes,
+                        new MemoryBudget(IscsiLimits.DEFAULT.nodeInFlightBytesMax()),
                         loops);
         IscsiTarget two =
                 IscsiTarget.start(
@@ -44,6 +46,7 @@ public final class RamTargetMain {
                                 NAME,
                                 IscsiLimits.DEFAULT),
                         volumes.by(NODE_TWO),
+                        new MemoryBudget(IscsiLimits.DEFAULT.nodeInFlightBytesMax()),
                         loops);
         volumes.portals(
                 List.of(

@@ -28,6 +28,7 @@ import io.ashlar.iscsi.scsi.reservation.ReserveIn;
 import io.ashlar.iscsi.scsi.reservation.ReserveOut;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
+import io.ashlar.iscsi.scsi.task.Refusal;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import java.util.HexFormat;
 import java.util.List;
@@ -43,6 +44,7 @@ final class CommandTable {
     /** Service action of a command that has none. */
     static final int NO_ACTION = -1;
 
+    private static final int ACTION_MASK = 0x1F;
     private static final int INQUIRY = 0x12;
     private static final int MAINTENANCE_OUT = 0xA4;
 
@@ -52,7 +54,7 @@ final class CommandTable {
     /** Executes a command whose reserved and unsupported CDB bits have been checked. */
     @FunctionalInterface
     interface Handler {
-        void run(ScsiNexus nexus, LogicalUnit unit, ScsiTask task);
+        void run(ScsiNexus nexus, LogicalUnit unit, ScsiTask task) throws Refusal;
     }
 
     /** Whether a pending unit attention stops a command, SAM-5 5.14. */
@@ -68,6 +70,10 @@ final class CommandTable {
      */
     record Command(
             String name, int opcode, int action, Access access, byte[] usage, Handler handler) {
+        Command pastAttention() {
+            return new Command(name, opcode, action, Access.PAST_ATTENTION, usage, handler);
+        }
+
         /** Bytes of the CDB. */
         int cdbBytes() {
             return usage.length;
@@ -93,17 +99,18 @@ final class CommandTable {
         }
     }
 
-    private static final HexFormat HEX = HexFormat.of();
+    private static final HexFormat HEX = HexFormat.ofDelimiter(" ");
 
     /** In the order of operation codes; usage data as SPC-4 and SBC-3 lay out the CDBs. */
     static final List<Command> ALL =
             List.of(
                     of("TEST UNIT READY", "00 00 00 00 00 00", Inquiries::testUnitReady),
-                    past("REQUEST SENSE", "03 01 00 00 ff 00", Inquiries::requestSense),
+                    of("REQUEST SENSE", "03 01 00 00 ff 00", Inquiries::requestSense)
+                            .pastAttention(),
                     of("FORMAT UNIT", "04 3f 00 00 01 00", Formats::format),
-                    of("READ (6)", "08 1f ff ff ff 00", Transfers::read6),
-                    of("WRITE (6)", "0a 1f ff ff ff 00", Transfers::write6),
-                    past("INQUIRY", "12 01 ff ff ff 00", Inquiries::inquiry),
+                    of("READ (6)", "08 1f ff ff ff 00", Transfers::read),
+                    of("WRITE (6)", "0a 1f ff ff ff 00", Transfers::write),
+                    of("INQUIRY", "12 01 ff ff ff 00", Inquiries::inquiry).pastAttention(),
                     of("MODE SELECT (6)", "15 10 00 00 ff 00", ModeSelects::select6),
                     of("MODE SENSE (6)", "1a 08 ff ff ff 00", ModePages::modeSense6),
                     of("START STOP UNIT", "1b 01 00 0f f7 00", Inquiries::startStopUnit),
@@ -113,14 +120,14 @@ final class CommandTable {
                     of("RESERVE (6)", "16 00 00 00 00 00", LegacyReserves::reserve),
                     of("RELEASE (6)", "17 00 00 00 00 00", LegacyReserves::release),
                     of("READ CAPACITY (10)", "25 00 00 00 00 00 00 00 00 00", Capacity::read10),
-                    of("READ (10)", "28 f8 ff ff ff ff 3f ff ff 00", Transfers::read10),
-                    of("WRITE (10)", "2a f8 ff ff ff ff 3f ff ff 00", Transfers::write10),
-                    of("WRITE AND VERIFY (10)", "2e f6 ff ff ff ff 3f ff ff 00", Verifies::write10),
-                    of("VERIFY (10)", "2f f6 ff ff ff ff 3f ff ff 00", Verifies::verify10),
-                    of("PRE-FETCH (10)", "34 02 ff ff ff ff 3f ff ff 00", Inquiries::prefetch10),
-                    of("SYNCHRONIZE CACHE (10)", "35 06 ff ff ff ff 3f ff ff 00", Flushes::sync10),
+                    of("READ (10)", "28 f8 ff ff ff ff 3f ff ff 00", Transfers::read),
+                    of("WRITE (10)", "2a f8 ff ff ff ff 3f ff ff 00", Transfers::write),
+                    of("WRITE AND VERIFY (10)", "2e f6 ff ff ff ff 3f ff ff 00", Verifies::write),
+                    of("VERIFY (10)", "2f f6 ff ff ff ff 3f ff ff 00", Verifies::verify),
+                    of("PRE-FETCH (10)", "34 02 ff ff ff ff 3f ff ff 00", Inquiries::prefetch),
+                    of("SYNCHRONIZE CACHE (10)", "35 06 ff ff ff ff 3f ff ff 00", Flushes::sync),
                     of("READ DEFECT DATA (10)", "37 00 1f 00 00 00 00 ff ff 00", Defects::read10),
-                    of("WRITE SAME (10)", "41 f8 ff ff ff ff 3f ff ff 00", WriteSames::same10),
+                    of("WRITE SAME (10)", "41 f8 ff ff ff ff 3f ff ff 00", WriteSames::same),
                     of("UNMAP", "42 01 00 00 00 00 3f ff ff 00", Unmaps::unmap),
                     of("LOG SENSE", "4d 00 ff ff 00 ff ff ff ff 00", LogPages::sense),
                     of("MODE SELECT (10)", "55 10 00 00 00 00 00 ff ff 00", ModeSelects::select10),
@@ -131,70 +138,53 @@ final class CommandTable {
                     reserveIn("READ RESERVATION", 0x01, ReserveIn::readReservation),
                     reserveIn("REPORT CAPABILITIES", 0x02, ReserveIn::reportCapabilities),
                     reserveIn("READ FULL STATUS", 0x03, ReserveIn::readFullStatus),
-                    reserveOut("REGISTER", 0x00, false, ReserveOut::register),
-                    reserveOut("RESERVE", 0x01, true, ReserveOut::reserve),
-                    reserveOut("RELEASE", 0x02, true, ReserveOut::release),
-                    reserveOut("CLEAR", 0x03, false, ReserveOut::clear),
-                    reserveOut("PREEMPT", 0x04, true, ReserveOut::preempt),
-                    reserveOut("PREEMPT AND ABORT", 0x05, true, ReserveOut::preemptAndAbort),
+                    reserveOut("REGISTER", 0x00, ReserveOut::register),
+                    reserveOut("RESERVE", 0x01, ReserveOut::reserve),
+                    reserveOut("RELEASE", 0x02, ReserveOut::release),
+                    reserveOut("CLEAR", 0x03, ReserveOut::clear),
+                    reserveOut("PREEMPT", 0x04, ReserveOut::preempt),
+                    reserveOut("PREEMPT AND ABORT", 0x05, ReserveOut::preemptAndAbort),
                     reserveOut(
                             "REGISTER AND IGNORE EXISTING KEY",
                             0x06,
-                            false,
                             ReserveOut::registerAndIgnore),
-                    reserveOut("REGISTER AND MOVE", 0x07, false, ReserveOut::registerAndMove),
+                    reserveOut("REGISTER AND MOVE", 0x07, ReserveOut::registerAndMove),
                     action(
                             "EXTENDED COPY (LID1)",
-                            0x00,
-                            Access.NORMAL,
                             "83 00 00 00 00 00 00 00 00 00 ff ff ff ff 00 00",
                             ExtendedCopies::copy),
                     action(
                             "POPULATE TOKEN",
-                            PopulateTokens.ACTION,
-                            Access.NORMAL,
                             "83 10 00 00 00 00 ff ff ff ff ff ff ff ff 3f 00",
                             PopulateTokens::populate),
                     action(
                             "WRITE USING TOKEN",
-                            TokenWrites.ACTION,
-                            Access.NORMAL,
                             "83 11 00 00 00 00 ff ff ff ff ff ff ff ff 3f 00",
                             TokenWrites::write),
                     action(
                             "COPY OPERATION ABORT",
-                            0x1C,
-                            Access.NORMAL,
                             "83 1c ff ff ff ff 00 00 00 00 00 00 00 00 00 00",
                             CopyResults::abort),
                     action(
                             "RECEIVE COPY STATUS (LID1)",
-                            0x00,
-                            Access.NORMAL,
                             "84 00 ff 00 00 00 00 00 00 00 ff ff ff ff 00 00",
                             ExtendedCopies::status),
                     action(
                             "RECEIVE COPY OPERATING PARAMETERS",
-                            0x03,
-                            Access.NORMAL,
                             "84 03 00 00 00 00 00 00 00 00 ff ff ff ff 00 00",
                             ExtendedCopies::parameters),
                     action(
                             "RECEIVE COPY STATUS (LID4)",
-                            0x05,
-                            Access.NORMAL,
                             "84 05 ff ff ff ff 00 00 00 00 ff ff ff ff 00 00",
                             CopyResults::status),
                     action(
                             "RECEIVE ROD TOKEN INFORMATION",
-                            0x07,
-                            Access.NORMAL,
                             "84 07 ff ff ff ff 00 00 00 00 ff ff ff ff 00 00",
                             CopyResults::tokenInformation),
                     of(
                             "READ (16)",
                             "88 f8 ff ff ff ff ff ff ff ff ff ff ff ff 3f 00",
-                            Transfers::read16),
+                            Transfers::read),
                     of(
                             "COMPARE AND WRITE",
                             "89 f8 ff ff ff ff ff ff ff ff 00 00 00 ff 3f 00",
@@ -202,7 +192,7 @@ final class CommandTable {
                     of(
                             "WRITE (16)",
                             "8a f8 ff ff ff ff ff ff ff ff ff ff ff ff 3f 00",
-                            Transfers::write16),
+                            Transfers::write),
                     of(
                             "ORWRITE (16)",
                             "8b f8 ff ff ff ff ff ff ff ff ff ff ff ff 3f 00",
@@ -210,86 +200,69 @@ final class CommandTable {
                     of(
                             "WRITE AND VERIFY (16)",
                             "8e f6 ff ff ff ff ff ff ff ff ff ff ff ff 3f 00",
-                            Verifies::write16),
+                            Verifies::write),
                     of(
                             "VERIFY (16)",
                             "8f f6 ff ff ff ff ff ff ff ff ff ff ff ff 3f 00",
-                            Verifies::verify16),
+                            Verifies::verify),
                     of(
                             "PRE-FETCH (16)",
                             "90 02 ff ff ff ff ff ff ff ff ff ff ff ff 3f 00",
-                            Inquiries::prefetch16),
+                            Inquiries::prefetch),
                     of(
                             "SYNCHRONIZE CACHE (16)",
                             "91 06 ff ff ff ff ff ff ff ff ff ff ff ff 3f 00",
-                            Flushes::sync16),
+                            Flushes::sync),
                     of(
                             "WRITE SAME (16)",
                             "93 f9 ff ff ff ff ff ff ff ff ff ff ff ff 3f 00",
-                            WriteSames::same16),
+                            WriteSames::same),
                     of(
                             "WRITE ATOMIC (16)",
                             "9c f8 ff ff ff ff ff ff ff ff 00 00 ff ff 3f 00",
                             Transfers::writeAtomic16),
                     action(
                             "READ CAPACITY (16)",
-                            0x10,
-                            Access.NORMAL,
                             "9e 10 00 00 00 00 00 00 00 00 ff ff ff ff 00 00",
                             Capacity::read16),
                     action(
                             "GET LBA STATUS",
-                            0x12,
-                            Access.NORMAL,
                             "9e 12 ff ff ff ff ff ff ff ff ff ff ff ff 00 00",
                             LbaStatus::report),
-                    past(
-                            "REPORT LUNS",
-                            "a0 00 ff 00 00 00 ff ff ff ff 00 00",
-                            Inquiries::reportLuns),
+                    of("REPORT LUNS", "a0 00 ff 00 00 00 ff ff ff ff 00 00", Inquiries::reportLuns)
+                            .pastAttention(),
                     action(
                             "REPORT IDENTIFYING INFORMATION",
-                            0x05,
-                            Access.NORMAL,
                             "a3 05 00 00 00 00 ff ff ff ff fe 00",
                             IdentifyingInformation::identify),
                     action(
-                            "REPORT TARGET PORT GROUPS",
-                            0x0A,
-                            Access.PAST_ATTENTION,
-                            "a3 ea 00 00 00 00 ff ff ff ff 00 00",
-                            PortGroups::report),
+                                    "REPORT TARGET PORT GROUPS",
+                                    "a3 ea 00 00 00 00 ff ff ff ff 00 00",
+                                    PortGroups::report)
+                            .pastAttention(),
                     action(
                             "REPORT SUPPORTED OPERATION CODES",
-                            0x0C,
-                            Access.NORMAL,
                             "a3 0c 87 ff ff ff ff ff ff ff 00 00",
                             Opcodes::report),
                     action(
                             "REPORT SUPPORTED TASK MANAGEMENT FUNCTIONS",
-                            0x0D,
-                            Access.NORMAL,
                             "a3 0d 80 00 00 00 ff ff ff ff 00 00",
                             Opcodes::reportFunctions),
                     action(
                             "REPORT TIMESTAMP",
-                            0x0F,
-                            Access.NORMAL,
                             "a3 0f 00 00 00 00 ff ff ff ff 00 00",
                             IdentifyingInformation::timestamp),
                     action(
                             "SET TARGET PORT GROUPS",
-                            0x0A,
-                            Access.NORMAL,
                             "a4 0a 00 00 00 00 ff ff ff ff 00 00",
                             PortGroupChanges::set),
-                    of("READ (12)", "a8 f8 ff ff ff ff ff ff ff ff 3f 00", Transfers::read12),
-                    of("WRITE (12)", "aa f8 ff ff ff ff ff ff ff ff 3f 00", Transfers::write12),
+                    of("READ (12)", "a8 f8 ff ff ff ff ff ff ff ff 3f 00", Transfers::read),
+                    of("WRITE (12)", "aa f8 ff ff ff ff ff ff ff ff 3f 00", Transfers::write),
                     of(
                             "WRITE AND VERIFY (12)",
                             "ae f6 ff ff ff ff ff ff ff ff 3f 00",
-                            Verifies::write12),
-                    of("VERIFY (12)", "af f6 ff ff ff ff ff ff ff ff 3f 00", Verifies::verify12),
+                            Verifies::write),
+                    of("VERIFY (12)", "af f6 ff ff ff ff ff ff ff ff 3f 00", Verifies::verify),
                     of(
                             "READ DEFECT DATA (12)",
                             "b7 1f ff ff ff ff ff ff ff ff 00 00",
@@ -317,7 +290,7 @@ final class CommandTable {
 
     /** Returns a CDB's command, or null if it is unsupported. */
     static @Nullable Command find(byte[] cdb) {
-        int action = cdb[1] & 0x1F;
+        int action = cdb[1] & ACTION_MASK;
         for (Command command : BY_OPCODE[cdb[0] & 0xFF]) {
             if (command.action() == NO_ACTION || command.action() == action) {
                 return command;
@@ -327,40 +300,28 @@ final class CommandTable {
     }
 
     private static Command of(String name, String usage, Handler handler) {
-        return action(name, NO_ACTION, Access.NORMAL, usage, handler);
+        byte[] bytes = HEX.parseHex(usage);
+        return new Command(name, Cdb.u8(bytes, 0), NO_ACTION, Access.NORMAL, bytes, handler);
     }
 
     private static Command reserveIn(String name, int action, Handler handler) {
         return action(
                 "PERSISTENT RESERVE IN, " + name,
-                action,
-                Access.NORMAL,
                 String.format(Locale.ROOT, "5e %02x 00 00 00 00 00 ff ff 00", action),
                 handler);
     }
 
-    /**
-     * @param typed whether it evaluates scope and type
-     */
-    private static Command reserveOut(String name, int action, boolean typed, Handler handler) {
+    private static Command reserveOut(String name, int action, Handler handler) {
         return action(
                 "PERSISTENT RESERVE OUT, " + name,
-                action,
-                Access.NORMAL,
                 String.format(Locale.ROOT, "5f %02x ff 00 00 ff ff ff ff 00", action),
-                typed
-                        ? (nexus, unit, task) ->
-                                ReserveOut.typed(task, () -> handler.run(nexus, unit, task))
-                        : handler);
+                handler);
     }
 
-    private static Command past(String name, String usage, Handler handler) {
-        return action(name, NO_ACTION, Access.PAST_ATTENTION, usage, handler);
-    }
-
-    private static Command action(
-            String name, int action, Access access, String usage, Handler handler) {
-        byte[] bytes = HEX.parseHex(usage.replace(" ", ""));
-        return new Command(name, bytes[0] & 0xFF, action, access, bytes, handler);
+    /** A command with a service action, which its usage data has in byte 1. */
+    private static Command action(String name, String usage, Handler handler) {
+        byte[] bytes = HEX.parseHex(usage);
+        return new Command(
+                name, Cdb.u8(bytes, 0), bytes[1] & ACTION_MASK, Access.NORMAL, bytes, handler);
     }
 }

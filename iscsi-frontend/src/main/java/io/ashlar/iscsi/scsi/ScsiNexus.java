@@ -5,7 +5,6 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.WallClock;
 import io.ashlar.common.crypt.Nonces;
 import io.ashlar.common.reservation.Nexus;
-import io.ashlar.common.reservation.Notice;
 import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.iscsi.rules.SessionRules.Rule;
 import io.ashlar.iscsi.scsi.CommandTable.Access;
@@ -17,9 +16,11 @@ import io.ashlar.iscsi.scsi.inquiry.Inquiries;
 import io.ashlar.iscsi.scsi.task.ErrorMapping;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
 import io.ashlar.iscsi.scsi.task.Lun;
+import io.ashlar.iscsi.scsi.task.Refusal;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.iscsi.scsi.task.UnitAttention;
+import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
@@ -55,16 +56,6 @@ public final class ScsiNexus implements CopyNexus {
     private final WallClock clock;
     private final TreeMap<Integer, LogicalUnit> units = new TreeMap<>();
     private final CopyLog copies = new CopyLog();
-
-    /** Uses the system's random source and clock. */
-    public ScsiNexus(
-            VolumeService volumes,
-            String host,
-            String initiatorPort,
-            String targetName,
-            SessionRules rules) {
-        this(volumes, host, initiatorPort, targetName, rules, Nonces.system(), WallClock.system());
-    }
 
     /**
      * @param host the host whose mappings apply
@@ -209,8 +200,15 @@ public final class ScsiNexus implements CopyNexus {
             task.check(Sense.INVALID_FIELD_IN_CDB);
             return;
         }
-        ReservationConflicts.ifFree(
-                command, unit, task, () -> command.handler().run(this, unit, task));
+        ReservationConflicts.ifFree(command, unit, task, () -> run(command, unit, task));
+    }
+
+    private void run(Command command, LogicalUnit unit, ScsiTask task) {
+        try {
+            command.handler().run(this, unit, task);
+        } catch (Refusal refusal) {
+            task.check(refusal.sense());
+        }
     }
 
     @Override
@@ -262,7 +260,7 @@ public final class ScsiNexus implements CopyNexus {
 
     /** This nexus was reset. */
     public void onNexusReset() {
-        units.values().forEach(unit -> unit.raise(UnitAttention.NEXUS_LOSS));
+        raiseForAll(UnitAttention.NEXUS_LOSS);
         units.values().forEach(copies::onReset);
     }
 
@@ -274,58 +272,51 @@ public final class ScsiNexus implements CopyNexus {
         }
     }
 
-    /** Another nexus removed this one's registration or reservation. */
-    public void onReservationsChanged(VolumeId volume, Notice.Kind kind) {
-        raise(
-                volume,
-                switch (kind) {
-                    case CLEARED -> UnitAttention.RESERVATIONS_PREEMPTED;
-                    case RELEASED -> UnitAttention.RESERVATIONS_RELEASED;
-                    case PREEMPTED -> UnitAttention.REGISTRATIONS_PREEMPTED;
-                });
-    }
-
-    public void onPathsChanged(VolumeId volume) {
-        raise(volume, UnitAttention.PATHS_CHANGED);
-    }
-
-    public void onCapacityChanged(VolumeId volume) {
-        refresh();
-        raise(volume, UnitAttention.CAPACITY_CHANGED);
-    }
-
-    public void onInquiryChanged(VolumeId volume) {
-        refresh();
-        raise(volume, UnitAttention.INQUIRY_CHANGED);
-    }
-
-    /** The caching mode page and the extended INQUIRY page have changed. */
-    public void onCachingChanged(VolumeId volume) {
-        refresh();
-        raise(volume, UnitAttention.INQUIRY_CHANGED);
-        raise(volume, UnitAttention.MODE_CHANGED);
-    }
-
-    /** Another nexus or an operator changed the volume's write protection. */
-    public void onProtectionChanged(VolumeId volume) {
-        raise(volume, UnitAttention.MODE_CHANGED);
-    }
-
-    /** The threshold of mode page 1Ch/02h, which all units share, was reached. */
-    public void onSpaceLow() {
-        units.values().forEach(unit -> unit.raise(UnitAttention.SOFT_THRESHOLD_REACHED));
-    }
-
-    /** That threshold's count has changed with the total capacity. */
-    public void onTotalCapacityChanged() {
-        units.values().forEach(unit -> unit.raise(UnitAttention.MODE_CHANGED));
-    }
-
-    public void onVolumesChanged() {
-        refresh();
-        for (LogicalUnit unit : units.values()) {
-            unit.raise(UnitAttention.LUNS_CHANGED);
+    /** Raises the unit attentions for an event. */
+    public void onEvent(AssociationEvent event) {
+        switch (event) {
+            case AssociationEvent.VolumeReset(var volume, var reset) ->
+                    onVolumeReset(volume, reset);
+            case AssociationEvent.PathsChanged(var volume) ->
+                    raise(volume, UnitAttention.PATHS_CHANGED);
+            case AssociationEvent.VolumesChanged() -> {
+                refresh();
+                raiseForAll(UnitAttention.LUNS_CHANGED);
+            }
+            case AssociationEvent.CapacityChanged(var volume) -> {
+                refresh();
+                raise(volume, UnitAttention.CAPACITY_CHANGED);
+            }
+            // the threshold of mode page 1Ch/02h, which all units share, was reached
+            case AssociationEvent.SpaceLow() -> raiseForAll(UnitAttention.SOFT_THRESHOLD_REACHED);
+            // that threshold's count changes with the total capacity
+            case AssociationEvent.TotalCapacityChanged() -> raiseForAll(UnitAttention.MODE_CHANGED);
+            case AssociationEvent.OwnerChoiceChanged(var volume) -> {
+                refresh();
+                raise(volume, UnitAttention.INQUIRY_CHANGED);
+            }
+            // the extended INQUIRY page and the caching mode page have changed
+            case AssociationEvent.CachingChanged(var volume) -> {
+                refresh();
+                raise(volume, UnitAttention.INQUIRY_CHANGED);
+                raise(volume, UnitAttention.MODE_CHANGED);
+            }
+            case AssociationEvent.ProtectionChanged(var volume) ->
+                    raise(volume, UnitAttention.MODE_CHANGED);
+            case AssociationEvent.ReservationsChanged(var volume, var kind) ->
+                    raise(
+                            volume,
+                            switch (kind) {
+                                case CLEARED -> UnitAttention.RESERVATIONS_PREEMPTED;
+                                case RELEASED -> UnitAttention.RESERVATIONS_RELEASED;
+                                case PREEMPTED -> UnitAttention.REGISTRATIONS_PREEMPTED;
+                            });
+            case AssociationEvent.MustClose _ -> {} // the session ends instead
         }
+    }
+
+    private void raiseForAll(UnitAttention condition) {
+        units.values().forEach(unit -> unit.raise(condition));
     }
 
     private void raise(VolumeId volume, UnitAttention condition) {
@@ -345,7 +336,7 @@ public final class ScsiNexus implements CopyNexus {
             if (unit != null && unit.volume().id().equals(entry.getValue().id())) {
                 unit.update(entry.getValue());
             } else {
-                units.put(entry.getKey(), new LogicalUnit(entry.getKey(), entry.getValue()));
+                units.put(entry.getKey(), new LogicalUnit(entry.getValue()));
             }
         }
     }

@@ -24,6 +24,7 @@ import io.ashlar.volume.Association;
 import io.ashlar.volume.ConnectionProof;
 import io.ashlar.volume.HostConnection;
 import io.ashlar.volume.memory.ConnectionCredit;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -274,9 +275,7 @@ final class Connection {
     }
 
     private static byte[] copy(DataArea area) {
-        byte[] bytes = new byte[area.length()];
-        System.arraycopy(area.array(), area.offset(), bytes, 0, area.length());
-        return bytes;
+        return Arrays.copyOfRange(area.array(), area.offset(), area.offset() + area.length());
     }
 
     /**

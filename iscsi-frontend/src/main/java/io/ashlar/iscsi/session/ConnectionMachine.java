@@ -10,7 +10,6 @@ import io.ashlar.iscsi.login.LoginOutcome;
 import io.ashlar.iscsi.login.SessionParameters;
 import io.ashlar.iscsi.pdu.InitiatorPdu;
 import io.ashlar.iscsi.pdu.LoginRequestPdu;
-import io.ashlar.iscsi.pdu.LoginResponsePdu;
 import io.ashlar.iscsi.pdu.LoginStatus;
 import io.ashlar.iscsi.pdu.PduDecoder;
 import io.netty.buffer.ByteBuf;
@@ -97,10 +96,6 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         this.effects = effects;
         this.decoder = new PduDecoder(this, LOGIN_DATA_BYTES_MAX);
         this.login = new LoginMachine(target, target.login(), target.limits().commandWindow());
-    }
-
-    State state() {
-        return state;
     }
 
     /** Commands that wait for memory or for task ordering. */
@@ -268,21 +263,8 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
     }
 
     private void refuse(LoginOutcome.Established agreed, LoginStatus status) {
-        LoginResponsePdu r = agreed.response();
-        effects.send(
-                new LoginResponsePdu(
-                        false,
-                        false,
-                        r.currentStage(),
-                        0,
-                        r.isid(),
-                        r.tsih(),
-                        r.initiatorTaskTag(),
-                        r.statSn(),
-                        r.expCmdSn(),
-                        r.maxCmdSn(),
-                        status.code()),
-                Payload.EMPTY);
+        var inSameStage = agreed.response().with().transit(false).continued(false).nextStage(0);
+        effects.send(inSameStage.status(status.code()).build(), Payload.EMPTY);
         drop("login refused, " + status);
     }
 
@@ -290,20 +272,13 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         Session session = begins.session();
         moveTo(State.LOGGED_IN);
         ticks = 0;
-        LoginResponsePdu r = agreed.response();
         effects.send(
-                new LoginResponsePdu(
-                        r.transit(),
-                        r.continued(),
-                        r.currentStage(),
-                        r.nextStage(),
-                        r.isid(),
-                        session.tsih(),
-                        r.initiatorTaskTag(),
-                        r.statSn(),
-                        session.expCmdSn(),
-                        session.maxCmdSn(),
-                        r.status()),
+                agreed.response()
+                        .with()
+                        .tsih(session.tsih())
+                        .expCmdSn(session.expCmdSn())
+                        .maxCmdSn(session.maxCmdSn())
+                        .build(),
                 agreed.text());
         SessionParameters parameters = agreed.parameters();
         // the last login response has no digests yet, section 6.3.4

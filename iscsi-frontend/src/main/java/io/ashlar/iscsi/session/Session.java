@@ -1,6 +1,7 @@
 package io.ashlar.iscsi.session;
 
 import io.ashlar.common.Shard;
+import io.ashlar.common.queue.FanOut;
 import io.ashlar.iscsi.login.LoginIdentity;
 import io.ashlar.iscsi.login.SessionParameters;
 import io.ashlar.iscsi.pdu.AsyncMessagePdu;
@@ -238,7 +239,7 @@ final class Session {
             return;
         }
         whenFenced(() ->
-                TaskManagement.forAll(
+                FanOut.forAll(
                         connections.stream()
                                 .filter(each -> each != by && !each.isConfirmed())
                                 .toList(),
@@ -530,24 +531,10 @@ final class Session {
     // ---- association events
 
     private void onEvent(AssociationEvent event) {
-        switch (event) {
-            case AssociationEvent.VolumeReset(var volume, var reset) ->
-                    nexusOrNew().onVolumeReset(volume, reset);
-            case AssociationEvent.PathsChanged(var volume) -> nexusOrNew().onPathsChanged(volume);
-            case AssociationEvent.VolumesChanged() -> nexusOrNew().onVolumesChanged();
-            case AssociationEvent.CapacityChanged(var volume) ->
-                    nexusOrNew().onCapacityChanged(volume);
-            case AssociationEvent.SpaceLow() -> nexusOrNew().onSpaceLow();
-            case AssociationEvent.TotalCapacityChanged() -> nexusOrNew().onTotalCapacityChanged();
-            case AssociationEvent.OwnerChoiceChanged(var volume) ->
-                    nexusOrNew().onInquiryChanged(volume);
-            case AssociationEvent.CachingChanged(var volume) ->
-                    nexusOrNew().onCachingChanged(volume);
-            case AssociationEvent.ProtectionChanged(var volume) ->
-                    nexusOrNew().onProtectionChanged(volume);
-            case AssociationEvent.ReservationsChanged(var volume, var kind) ->
-                    nexusOrNew().onReservationsChanged(volume, kind);
-            case AssociationEvent.MustClose(var reason) -> terminate(reason);
+        if (event instanceof AssociationEvent.MustClose(var reason)) {
+            terminate(reason);
+        } else {
+            nexusOrNew().onEvent(event);
         }
     }
 

@@ -472,52 +472,30 @@ final class Task implements ScsiTask, ConnectionCredit.Holder {
 
     @Override
     public void reservations(VolumeId volume, Consumer<Optional<ReservationTable>> done) {
-        session.association()
-                .reservations(
-                        volume,
-                        table -> {
-                            if (!over) {
-                                done.accept(table);
-                            }
-                        });
+        session.association().reservations(volume, unlessOver(done));
     }
 
     @Override
     public void copyPoint(VolumeId volume, long number, Consumer<Optional<CopyPoint>> done) {
-        session.association()
-                .copyPoint(
-                        volume,
-                        number,
-                        point -> {
-                            if (!over) {
-                                done.accept(point);
-                            }
-                        });
+        session.association().copyPoint(volume, number, unlessOver(done));
     }
 
     @Override
     public void totals(VolumeId volume, Consumer<VolumeTotals> done) {
-        session.association()
-                .totals(
-                        volume,
-                        sum -> {
-                            if (!over) {
-                                done.accept(sum);
-                            }
-                        });
+        session.association().totals(volume, unlessOver(done));
     }
 
     @Override
     public void move(VolumeId volume, NodeId target, Consumer<MoveResult> done) {
-        session.association()
-                .move(
-                        volume,
-                        target,
-                        result -> {
-                            if (!over) {
-                                done.accept(result);
-                            }
-                        });
+        session.association().move(volume, target, unlessOver(done));
+    }
+
+    private <T> Consumer<T> unlessOver(Consumer<T> done) {
+        return value -> {
+            if (!over) {
+                done.accept(value);
+            }
+        };
     }
 
     @Override

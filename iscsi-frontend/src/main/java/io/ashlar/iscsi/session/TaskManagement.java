@@ -1,15 +1,15 @@
 package io.ashlar.iscsi.session;
 
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.queue.FanOut;
 import io.ashlar.iscsi.pdu.SerialNumber;
 import io.ashlar.iscsi.pdu.TaskManagementRequestPdu;
 import io.ashlar.iscsi.pdu.TaskManagementResponsePdu;
 import io.ashlar.iscsi.rules.SessionRules.Rule;
 import io.ashlar.volume.Reset;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -60,9 +60,12 @@ final class TaskManagement {
     private void execute(TaskManagementRequestPdu request) {
         switch (request.function()) {
             case TaskManagementRequestPdu.ABORT_TASK -> abortTask(request);
-            case TaskManagementRequestPdu.ABORT_TASK_SET -> abortTaskSet(request);
-            case TaskManagementRequestPdu.CLEAR_TASK_SET -> clearTaskSet(request);
-            case TaskManagementRequestPdu.LOGICAL_UNIT_RESET -> resetUnit(request);
+            case TaskManagementRequestPdu.ABORT_TASK_SET ->
+                    onUnit(request, _ -> abortTaskSet(request));
+            case TaskManagementRequestPdu.CLEAR_TASK_SET ->
+                    onUnit(request, volume -> clearTaskSet(request, volume));
+            case TaskManagementRequestPdu.LOGICAL_UNIT_RESET ->
+                    onUnit(request, volume -> resetUnit(request, volume));
             case TaskManagementRequestPdu.TARGET_WARM_RESET -> resetTarget(request, Reset.TARGET);
             case TaskManagementRequestPdu.TARGET_COLD_RESET -> resetTarget(request, Reset.POWER_ON);
             case TaskManagementRequestPdu.TASK_REASSIGN ->
@@ -73,26 +76,30 @@ final class TaskManagement {
                     TaskManagementRequestPdu.QUERY_TASK_SET,
                     TaskManagementRequestPdu.I_T_NEXUS_RESET,
                     TaskManagementRequestPdu.QUERY_ASYNCHRONOUS_EVENT -> {
-                if (connection.hasQueries()) {
-                    onLaterFunction(request);
-                } else {
+                // the functions of RFC 7144
+                if (!connection.hasQueries()) {
                     answer(request, TaskManagementResponsePdu.FUNCTION_REJECTED);
+                } else if (request.function() == TaskManagementRequestPdu.I_T_NEXUS_RESET) {
+                    resetNexus(request);
+                } else {
+                    onUnit(request, _ -> query(request));
                 }
             }
             default -> answer(request, TaskManagementResponsePdu.FUNCTION_REJECTED);
         }
     }
 
-    /** The functions of RFC 7144. */
-    private void onLaterFunction(TaskManagementRequestPdu request) {
-        if (request.function() == TaskManagementRequestPdu.I_T_NEXUS_RESET) {
-            resetNexus(request);
-            return;
-        }
-        if (session.nexus().volumeAt(request.lun()) == null) {
+    /** Runs a function of a logical unit, if the request's LUN has one. */
+    private void onUnit(TaskManagementRequestPdu request, Consumer<VolumeId> function) {
+        VolumeId volume = session.nexus().volumeAt(request.lun());
+        if (volume == null) {
             answer(request, TaskManagementResponsePdu.LUN_DOES_NOT_EXIST);
-            return;
+        } else {
+            function.accept(volume);
         }
+    }
+
+    private void query(TaskManagementRequestPdu request) {
         switch (request.function()) {
             case TaskManagementRequestPdu.QUERY_TASK -> {
                 Task task = session.task(request.referencedTaskTag());
@@ -131,11 +138,8 @@ final class TaskManagement {
     }
 
     private void abortTaskSet(TaskManagementRequestPdu request) {
-        if (session.nexus().volumeAt(request.lun()) == null) {
-            answer(request, TaskManagementResponsePdu.LUN_DOES_NOT_EXIST);
-            return;
-        }
-        forAll(precedingTasks(request), this::abort, () -> complete(request));
+
+        FanOut.forAll(precedingTasks(request), this::abort, () -> complete(request));
     }
 
     /**
@@ -207,12 +211,7 @@ final class TaskManagement {
 
     // ---- the tasks of all nexuses
 
-    private void clearTaskSet(TaskManagementRequestPdu request) {
-        VolumeId volume = session.nexus().volumeAt(request.lun());
-        if (volume == null) {
-            answer(request, TaskManagementResponsePdu.LUN_DOES_NOT_EXIST);
-            return;
-        }
+    private void clearTaskSet(TaskManagementRequestPdu request, VolumeId volume) {
         precedingTasks(request).forEach(Task::abandon);
         if (session.rules().has(Rule.CLEAR_WAITS)) {
             session.association().clear(volume, () -> complete(request));
@@ -221,12 +220,7 @@ final class TaskManagement {
         }
     }
 
-    private void resetUnit(TaskManagementRequestPdu request) {
-        VolumeId volume = session.nexus().volumeAt(request.lun());
-        if (volume == null) {
-            answer(request, TaskManagementResponsePdu.LUN_DOES_NOT_EXIST);
-            return;
-        }
+    private void resetUnit(TaskManagementRequestPdu request, VolumeId volume) {
         abandonForReset(request, task -> task.lun() == request.lun());
         Runnable done =
                 () -> {
@@ -257,26 +251,16 @@ final class TaskManagement {
                             });
                 };
         if (session.rules().has(Rule.TARGET_RESET_WAITS)) {
-            forAll(volumes, (volume, one) -> session.association().reset(volume, reset, one), done);
+            FanOut.forAll(
+                    volumes,
+                    (volume, one) -> session.association().reset(volume, reset, one),
+                    done);
         } else {
             done.run();
         }
     }
 
     // ---- responses
-
-    /** Starts the action for each element, and runs {@code done} when all have completed. */
-    static <T> void forAll(Collection<T> all, BiConsumer<T, Runnable> action, Runnable done) {
-        int[] left = {all.size() + 1};
-        Runnable one =
-                () -> {
-                    if (--left[0] == 0) {
-                        done.run();
-                    }
-                };
-        List.copyOf(all).forEach(each -> action.accept(each, one));
-        one.run();
-    }
 
     private void complete(TaskManagementRequestPdu request) {
         complete(request, () -> {});

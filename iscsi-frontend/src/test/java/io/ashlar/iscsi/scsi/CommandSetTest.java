@@ -3,12 +3,15 @@ package io.ashlar.iscsi.scsi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.WallClock;
+import io.ashlar.common.crypt.Nonces;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.Notice;
 import io.ashlar.iscsi.RamVolumeService;
 import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.Lun;
+import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
@@ -32,7 +35,9 @@ final class CommandSetTest {
                     "host",
                     "host,i,0x000000000001",
                     "iqn.2026-11.test:t",
-                    SessionRules.ALL);
+                    SessionRules.ALL,
+                    Nonces.system(),
+                    WallClock.system());
 
     private FakeTask run(FakeTask task) {
         nexus.start(task);
@@ -60,8 +65,8 @@ final class CommandSetTest {
     void attentionsComeInOrder() {
         clearAttentions();
         var volume = nexus.volumeAt(0);
-        nexus.onPathsChanged(volume);
-        nexus.onVolumesChanged();
+        nexus.onEvent(new AssociationEvent.PathsChanged(volume));
+        nexus.onEvent(new AssociationEvent.VolumesChanged());
         nexus.onVolumeReset(volume, Reset.LOGICAL_UNIT);
         assertThat(run("12 00 00 00 24 00").outcome()).isEqualTo("data");
         assertThat(run("00").outcome()).isEqualTo("check 6/2903");
@@ -77,7 +82,7 @@ final class CommandSetTest {
         var volume = nexus.volumeAt(0);
         nexus.onCommandsCleared(0);
         nexus.onNexusReset();
-        nexus.onCapacityChanged(volume);
+        nexus.onEvent(new AssociationEvent.CapacityChanged(volume));
         nexus.onVolumeReset(volume, Reset.LOGICAL_UNIT);
         nexus.onVolumeReset(volume, Reset.TARGET);
         nexus.onCommandsCleared(0);
@@ -99,10 +104,10 @@ final class CommandSetTest {
         for (int i = 0; i < 1000; i++) {
             nexus.onNexusReset();
             nexus.onCommandsCleared(0);
-            nexus.onPathsChanged(volume);
-            nexus.onVolumesChanged();
+            nexus.onEvent(new AssociationEvent.PathsChanged(volume));
+            nexus.onEvent(new AssociationEvent.VolumesChanged());
             for (Notice.Kind kind : Notice.Kind.values()) {
-                nexus.onReservationsChanged(volume, kind);
+                nexus.onEvent(new AssociationEvent.ReservationsChanged(volume, kind));
             }
         }
         assertThat(Stream.generate(() -> run("00").outcome()).limit(7))
@@ -120,7 +125,7 @@ final class CommandSetTest {
     @Test
     void pendingAttentionsCanBeLookedAt() {
         assertThat(nexus.pendingAttention(0)).isEqualTo(0x16_2900);
-        nexus.onPathsChanged(nexus.volumeAt(0));
+        nexus.onEvent(new AssociationEvent.PathsChanged(nexus.volumeAt(0)));
         assertThat(nexus.pendingAttention(0)).isEqualTo(0x26_2900);
         clearAttentions();
         assertThat(nexus.pendingAttention(0)).isEqualTo(0x16_2A06);
@@ -263,7 +268,7 @@ final class CommandSetTest {
     })
     void aCacheIsFlushedForWhoWantsThat(String cdb, boolean isCached, String outcome, int ios) {
         volumes.cached(isCached).with(1, 1 << 20, 512, false);
-        nexus.onVolumesChanged();
+        nexus.onEvent(new AssociationEvent.VolumesChanged());
         for (int attention = 0; attention < 2; attention++) {
             run(FakeTask.of("00").lun(1));
         }
@@ -279,7 +284,7 @@ final class CommandSetTest {
     @Test
     void aWriteSameThatTakesTooLongIsRefusedAsTooLong() {
         volumes.with(1, 64 << 20, 512, false);
-        nexus.onVolumesChanged();
+        nexus.onEvent(new AssociationEvent.VolumesChanged());
         for (int attention = 0; attention < 2; attention++) {
             run(FakeTask.of("00").lun(1));
         }
@@ -357,7 +362,9 @@ final class CommandSetTest {
                         "host",
                         "host,i,0x000000000001",
                         "iqn.2026-11.io.ashlar:test",
-                        SessionRules.ALL);
+                        SessionRules.ALL,
+                        Nonces.system(),
+                        WallClock.system());
         large.start(FakeTask.of("00"));
         FakeTask task =
                 FakeTask.of("9c 00 " + lba + " 0000 " + blocks + " 00 00")
@@ -387,7 +394,9 @@ final class CommandSetTest {
                         "host",
                         "host,i,0x000000000001",
                         "iqn.2026-11.test:t",
-                        SessionRules.ALL);
+                        SessionRules.ALL,
+                        Nonces.system(),
+                        WallClock.system());
         large.start(FakeTask.of("00"));
         FakeTask task = FakeTask.of("8b " + place + blocks + " 00 00").offering(new byte[bytes]);
         large.start(task);

@@ -3,6 +3,8 @@ package io.ashlar.iscsi.scsi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.Naa;
+import io.ashlar.common.WallClock;
+import io.ashlar.common.crypt.Nonces;
 import io.ashlar.common.data.Payload;
 import io.ashlar.iscsi.RamVolumeService;
 import io.ashlar.iscsi.rules.SessionRules;
@@ -40,7 +42,9 @@ final class ExtendedCopyTest {
                     "host",
                     "host,i,0x000000000001",
                     "iqn.2026-11.test:t",
-                    SessionRules.ALL);
+                    SessionRules.ALL,
+                    Nonces.system(),
+                    WallClock.system());
 
     @BeforeEach
     void clearAttentions() {

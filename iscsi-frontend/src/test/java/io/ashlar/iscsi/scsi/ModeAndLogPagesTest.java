@@ -2,6 +2,8 @@ package io.ashlar.iscsi.scsi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.WallClock;
+import io.ashlar.common.crypt.Nonces;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.common.reservation.ReservationTable;
@@ -10,6 +12,7 @@ import io.ashlar.iscsi.RamVolumeService;
 import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.Sense;
+import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.Reset;
 import java.util.Arrays;
@@ -32,7 +35,13 @@ final class ModeAndLogPagesTest {
 
     private static ScsiNexus nexus(RamVolumeService volumes) {
         return new ScsiNexus(
-                volumes, "host", "host,i,0x000000000001", "iqn.2026-11.test:t", SessionRules.ALL);
+                volumes,
+                "host",
+                "host,i,0x000000000001",
+                "iqn.2026-11.test:t",
+                SessionRules.ALL,
+                Nonces.system(),
+                WallClock.system());
     }
 
     @BeforeEach
@@ -139,12 +148,12 @@ final class ModeAndLogPagesTest {
     @Test
     void aThresholdThatWasReachedIsTold() {
         assertThat(hex(run("12 01 b2 00 ff 00").dataIn())).isEqualTo("00b20004" + "0fe40200");
-        nexus.onSpaceLow();
-        nexus.onSpaceLow();
+        nexus.onEvent(new AssociationEvent.SpaceLow());
+        nexus.onEvent(new AssociationEvent.SpaceLow());
         assertThat(hex(run("03 00 00 00 ff 00").dataIn()))
                 .isEqualTo("f00006" + "00000010" + "0a" + "00000000" + "3807" + "00000000");
         assertThat(run("00").outcome()).isEqualTo("good");
-        nexus.onTotalCapacityChanged();
+        nexus.onEvent(new AssociationEvent.TotalCapacityChanged());
         assertThat(run("00").outcome()).isEqualTo("check 6/2a01");
     }
 
@@ -219,7 +228,7 @@ final class ModeAndLogPagesTest {
         nexus.start(task);
         assertThat(task.outcome()).isEqualTo("good");
         assertThat(task.submitted).as("nobody has protected it").isEmpty();
-        nexus.onProtectionChanged(nexus.volumeAt(0));
+        nexus.onEvent(new AssociationEvent.ProtectionChanged(nexus.volumeAt(0)));
         assertThat(run("00").outcome()).isEqualTo("check 6/2a01");
     }
 

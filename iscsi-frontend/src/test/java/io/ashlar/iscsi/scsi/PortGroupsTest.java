@@ -3,8 +3,11 @@ package io.ashlar.iscsi.scsi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.WallClock;
+import io.ashlar.common.crypt.Nonces;
 import io.ashlar.iscsi.RamVolumeService;
 import io.ashlar.iscsi.rules.SessionRules;
+import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.MoveResult.Code;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
@@ -28,7 +31,9 @@ final class PortGroupsTest {
                         "host",
                         "host,i,0x000000000001",
                         "iqn.2026-11.test:t",
-                        SessionRules.ALL);
+                        SessionRules.ALL,
+                        Nonces.system(),
+                        WallClock.system());
         nexus.start(FakeTask.of("00"));
         return nexus;
     }
@@ -147,7 +152,7 @@ final class PortGroupsTest {
     @Test
     void aChangeOfTheModeIsTold() {
         ScsiNexus nexus = nexus(true);
-        nexus.onInquiryChanged(nexus.volumeAt(0));
+        nexus.onEvent(new AssociationEvent.OwnerChoiceChanged(nexus.volumeAt(0)));
         assertThat(run(nexus, "00").outcome()).isEqualTo("check 6/3f03");
         assertThat(run(nexus, "00").outcome()).isEqualTo("good");
     }

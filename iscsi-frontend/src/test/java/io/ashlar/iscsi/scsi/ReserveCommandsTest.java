@@ -2,6 +2,8 @@ package io.ashlar.iscsi.scsi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.WallClock;
+import io.ashlar.common.crypt.Nonces;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.common.reservation.ReservationTable;
@@ -31,7 +33,9 @@ final class ReserveCommandsTest {
                     "iqn.a",
                     PORT,
                     "iqn.2026-11.test:t",
-                    SessionRules.ALL);
+                    SessionRules.ALL,
+                    Nonces.system(),
+                    WallClock.system());
 
     ReserveCommandsTest() {
         nexus.start(FakeTask.of("00"));

@@ -5,6 +5,7 @@ import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.ErrorMapping;
 import io.ashlar.iscsi.scsi.task.ITNexus;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
+import io.ashlar.iscsi.scsi.task.Refusal;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.volume.IoRequest;
@@ -19,27 +20,21 @@ public final class CompareAndWrites {
     /** The maximum compare and write length of VPD page B0h, in logical blocks. */
     public static final int BLOCKS_MAX = 1;
 
-    private static final int PROTECT_MASK = 0xE0;
-
     private CompareAndWrites() {}
 
-    public static void run(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
+    public static void run(ITNexus nexus, LogicalUnit unit, ScsiTask task) throws Refusal {
         byte[] cdb = task.cdb();
-        long lba = Cdb.i64(cdb, 2);
+        long lba = Cdb.lba(cdb);
         int blocks = Cdb.u8(cdb, 13);
-        if ((cdb[1] & PROTECT_MASK) != 0 || blocks > BLOCKS_MAX) {
-            task.check(Sense.INVALID_FIELD_IN_CDB);
-            return;
+        Transfers.checkUnprotected(cdb);
+        if (blocks > BLOCKS_MAX) {
+            throw new Refusal(Sense.INVALID_FIELD_IN_CDB);
         }
-        if (!unit.isInRange(lba, blocks)) {
-            task.check(Sense.LBA_OUT_OF_RANGE);
-            return;
-        }
+        unit.checkRange(lba, blocks);
         int bytes = unit.blockBytes();
         if (task.offeredBytes() != 2L * blocks * bytes) {
             // no partial comparison or write; this also catches 256 blocks, which encode as 0
-            task.check(Sense.INVALID_FIELD_IN_CDB);
-            return;
+            throw new Refusal(Sense.INVALID_FIELD_IN_CDB);
         }
         if (blocks == 0) {
             task.good();

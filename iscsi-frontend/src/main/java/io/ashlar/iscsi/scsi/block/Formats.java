@@ -2,6 +2,7 @@ package io.ashlar.iscsi.scsi.block;
 
 import io.ashlar.iscsi.scsi.task.ITNexus;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
+import io.ashlar.iscsi.scsi.task.Refusal;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.volume.IoRequest;
@@ -43,31 +44,32 @@ public final class Formats {
 
     private Formats() {}
 
-    public static void format(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
+    public static void format(ITNexus nexus, LogicalUnit unit, ScsiTask task) throws Refusal {
         byte[] cdb = task.cdb();
         boolean hasList = (cdb[1] & FORMAT_DATA) != 0;
         if ((cdb[1] & DEFECT_LIST_FORMAT) > (hasList ? DEFECT_LIST_FORMAT_MAX : 0)) {
-            task.check(Sense.INVALID_FIELD_IN_CDB);
-        } else if (!hasList) {
+            throw new Refusal(Sense.INVALID_FIELD_IN_CDB);
+        }
+        if (!hasList) {
             run(nexus, unit, task);
         } else {
             int header = (cdb[1] & LONG_LIST) != 0 ? LONG_HEADER_BYTES : SHORT_HEADER_BYTES;
             // the CDB does not say how long the list is
             int bytes = (int) Math.min(task.offeredBytes(), header + PATTERN_BYTES);
             if (bytes < header) {
-                task.check(Sense.PARAMETER_LIST_LENGTH);
-            } else {
-                task.receive(bytes, () -> onList(nexus, unit, task, header));
+                throw new Refusal(Sense.PARAMETER_LIST_LENGTH);
             }
+            task.receiveList(
+                    header,
+                    bytes,
+                    list -> {
+                        checkList(list, header);
+                        run(nexus, unit, task);
+                    });
         }
     }
 
-    private static void onList(ITNexus nexus, LogicalUnit unit, ScsiTask task, int header) {
-        byte[] list = task.received().toByteArray();
-        if (list.length < header) {
-            task.check(Sense.PARAMETER_LIST_LENGTH);
-            return;
-        }
+    private static void checkList(byte[] list, int header) throws Refusal {
         int options = list[1] & 0xFF;
         boolean hasPattern = (options & HAS_PATTERN) != 0;
         int known = IMMEDIATE | OPTIONS_VALID;
@@ -80,16 +82,13 @@ public final class Formats {
             isPlain &= list[i] == 0;
         }
         if (isPlain && hasPattern && list.length < header + PATTERN_BYTES) {
-            task.check(Sense.PARAMETER_LIST_LENGTH);
-            return;
+            throw new Refusal(Sense.PARAMETER_LIST_LENGTH);
         }
         for (int i = header; hasPattern && i < header + PATTERN_BYTES && isPlain; i++) {
             isPlain = list[i] == 0; // the default pattern, which is zeros
         }
-        if (isPlain) {
-            run(nexus, unit, task);
-        } else {
-            task.check(Sense.INVALID_FIELD_IN_LIST);
+        if (!isPlain) {
+            throw new Refusal(Sense.INVALID_FIELD_IN_LIST);
         }
     }
 

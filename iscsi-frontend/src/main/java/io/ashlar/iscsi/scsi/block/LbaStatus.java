@@ -5,8 +5,8 @@ import io.ashlar.common.data.Payload;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.ITNexus;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
+import io.ashlar.iscsi.scsi.task.Refusal;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
-import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.volume.IoRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -153,12 +153,9 @@ public final class LbaStatus {
 
     private LbaStatus() {}
 
-    public static void report(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
+    public static void report(ITNexus nexus, LogicalUnit unit, ScsiTask task) throws Refusal {
         long lba = Cdb.i64(task.cdb(), 2);
-        if (!unit.isInRange(lba, 1)) {
-            task.check(Sense.LBA_OUT_OF_RANGE);
-            return;
-        }
+        unit.checkRange(lba, 1);
         long capacity = (Cdb.u32(task.cdb(), 10) - HEADER_BYTES) / DESCRIPTOR_BYTES;
         int extentsMax = Math.clamp(capacity, 1, EXTENTS_MAX);
         long from = lba * unit.blockBytes();

@@ -3,6 +3,7 @@ package io.ashlar.iscsi.scsi.block;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.ITNexus;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
+import io.ashlar.iscsi.scsi.task.Refusal;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.volume.IoRequest;
@@ -14,28 +15,20 @@ import io.ashlar.volume.IoRequest;
  * of FUA.
  */
 public final class OrWrites {
-    private static final int PROTECT_MASK = 0xE0;
 
     private OrWrites() {}
 
-    public static void orWrite16(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
+    public static void orWrite16(ITNexus nexus, LogicalUnit unit, ScsiTask task) throws Refusal {
         byte[] cdb = task.cdb();
-        long lba = Cdb.i64(cdb, 2);
-        long blocks = Cdb.u32(cdb, 10);
-        if (!Transfers.isPossible(unit, task, lba, blocks)) {
-            return;
-        }
-        long start = lba * unit.blockBytes();
-        int bytes = (int) blocks * unit.blockBytes();
+        int bytes = Transfers.transferBytes(unit, cdb);
+        Transfers.checkUnprotected(cdb);
+        long start = Cdb.lba(cdb) * unit.blockBytes();
         int stretch = unit.volume().atomicBytes();
-        if ((cdb[1] & PROTECT_MASK) != 0
-                || bytes > stretch - start % stretch
-                || task.offeredBytes() < bytes) {
+        if (bytes > stretch - start % stretch || task.offeredBytes() < bytes) {
             // must be atomic and complete
-            task.check(Sense.INVALID_FIELD_IN_CDB);
-            return;
+            throw new Refusal(Sense.INVALID_FIELD_IN_CDB);
         }
-        if (blocks == 0) {
+        if (bytes == 0) {
             task.good();
             return;
         }

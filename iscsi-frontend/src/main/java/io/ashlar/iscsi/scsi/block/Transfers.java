@@ -3,6 +3,7 @@ package io.ashlar.iscsi.scsi.block;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.ITNexus;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
+import io.ashlar.iscsi.scsi.task.Refusal;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.volume.IoRequest;
@@ -10,89 +11,29 @@ import io.ashlar.volume.IoRequest;
 /** READ and WRITE (6, 10, 12, 16), SBC-3 sections 5.10 to 5.13 and 5.34 to 5.37. */
 public final class Transfers {
     private static final int PROTECT_MASK = 0xE0;
-    private static final int FUA = 0x08;
-
-    /** In READ (6) and WRITE (6), a length of 0 means 256. */
-    private static final int SIX_BYTE_BLOCKS_MAX = 256;
 
     /** The maximum, granularity and alignment of atomic writes in VPD page B0h, in bytes. */
     public static final int ATOMIC_BYTES = 16 * 1024;
 
     private Transfers() {}
 
-    public static void read6(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        byte[] cdb = task.cdb();
-        read(nexus, unit, task, lba6(cdb), blocks6(cdb), false);
-    }
-
-    public static void read10(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        byte[] cdb = task.cdb();
-        readProtected(nexus, unit, task, Cdb.u32(cdb, 2), Cdb.u16(cdb, 7));
-    }
-
-    public static void read12(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        byte[] cdb = task.cdb();
-        readProtected(nexus, unit, task, Cdb.u32(cdb, 2), Cdb.u32(cdb, 6));
-    }
-
-    public static void read16(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        byte[] cdb = task.cdb();
-        readProtected(nexus, unit, task, Cdb.i64(cdb, 2), Cdb.u32(cdb, 10));
-    }
-
-    public static void write6(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        byte[] cdb = task.cdb();
-        write(nexus, unit, task, lba6(cdb), blocks6(cdb), false);
-    }
-
-    public static void write10(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        byte[] cdb = task.cdb();
-        writeProtected(nexus, unit, task, Cdb.u32(cdb, 2), Cdb.u16(cdb, 7));
-    }
-
-    public static void write12(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        byte[] cdb = task.cdb();
-        writeProtected(nexus, unit, task, Cdb.u32(cdb, 2), Cdb.u32(cdb, 6));
-    }
-
-    public static void write16(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        byte[] cdb = task.cdb();
-        writeProtected(nexus, unit, task, Cdb.i64(cdb, 2), Cdb.u32(cdb, 10));
-    }
-
     /**
      * WRITE ATOMIC (16), SBC-4 section 5.49. VPD page B0h advertises exactly {@link #ATOMIC_BYTES},
      * so that a host cannot merge two commands into one that would be rejected. Longer commands are
      * accepted if they are atomic.
      */
-    public static void writeAtomic16(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        byte[] cdb = task.cdb();
-        long lba = Cdb.i64(cdb, 2);
-        int blocks = Cdb.u16(cdb, 12);
-        if (!isPossible(unit, task, lba, blocks)) {
-            return;
-        }
-        long start = lba * unit.blockBytes();
-        int bytes = blocks * unit.blockBytes();
+    public static void writeAtomic16(ITNexus nexus, LogicalUnit unit, ScsiTask task)
+            throws Refusal {
+        int bytes = transferBytes(unit, task.cdb());
+        long start = Cdb.lba(task.cdb()) * unit.blockBytes();
         int room = unit.volume().atomicBytes() - (int) (start % unit.volume().atomicBytes());
-        if ((cdb[1] & PROTECT_MASK) != 0
-                || start % ATOMIC_BYTES != 0
+        if (start % ATOMIC_BYTES != 0
                 || bytes % ATOMIC_BYTES != 0
                 || bytes > room
                 || task.offeredBytes() < bytes) {
-            task.check(Sense.INVALID_FIELD_IN_CDB);
-            return;
+            throw new Refusal(Sense.INVALID_FIELD_IN_CDB);
         }
-        write(nexus, unit, task, lba, blocks, (cdb[1] & FUA) != 0);
-    }
-
-    private static long lba6(byte[] cdb) {
-        return Cdb.u24(cdb, 1) & 0x1F_FFFF;
-    }
-
-    private static int blocks6(byte[] cdb) {
-        int blocks = Cdb.u8(cdb, 4);
-        return blocks == 0 ? SIX_BYTE_BLOCKS_MAX : blocks;
+        write(nexus, unit, task);
     }
 
     /** Whether the command is a READ, whose data goes to the initiator. */
@@ -103,53 +44,39 @@ public final class Transfers {
         };
     }
 
-    /**
-     * Validates the range and the length. If they are invalid, completes the task and returns
-     * false.
-     */
-    static boolean isPossible(LogicalUnit unit, ScsiTask task, long lba, long blocks) {
-        if (!unit.isInRange(lba, blocks)) {
-            task.check(Sense.LBA_OUT_OF_RANGE);
-            return false;
+    /** Rejects a request for protection information, which no volume has. */
+    static void checkUnprotected(byte[] cdb) throws Refusal {
+        if ((cdb[1] & PROTECT_MASK) != 0) {
+            throw new Refusal(Sense.INVALID_FIELD_IN_CDB);
         }
-        if (blocks * unit.blockBytes() > IoRequest.TRANSFER_BYTES_MAX) {
-            // above the maximum transfer length of VPD page B0h, SBC-3 section 6.5.3
-            task.check(Sense.INVALID_FIELD_IN_CDB);
-            return false;
-        }
-        return true;
     }
 
-    private static void readProtected(
-            ITNexus nexus, LogicalUnit unit, ScsiTask task, long lba, long blocks) {
-        if ((task.cdb()[1] & PROTECT_MASK) != 0) {
-            task.check(Sense.INVALID_FIELD_IN_CDB);
-            return;
+    /** Validates the range and the length of a command's transfer, and returns its bytes. */
+    static int transferBytes(LogicalUnit unit, byte[] cdb) throws Refusal {
+        long blocks = Cdb.blocks(cdb);
+        unit.checkRange(Cdb.lba(cdb), blocks);
+        if (blocks * unit.blockBytes() > IoRequest.TRANSFER_BYTES_MAX) {
+            // above the maximum transfer length of VPD page B0h, SBC-3 section 6.5.3
+            throw new Refusal(Sense.INVALID_FIELD_IN_CDB);
         }
-        read(nexus, unit, task, lba, blocks, (task.cdb()[1] & FUA) != 0);
+        return (int) blocks * unit.blockBytes();
     }
 
     /**
      * DPO is ignored. With FUA, the data is made durable before it is returned; without a write
      * cache, it already is.
      */
-    private static void read(
-            ITNexus nexus,
-            LogicalUnit unit,
-            ScsiTask task,
-            long lba,
-            long blocks,
-            boolean forceUnitAccess) {
-        if (!isPossible(unit, task, lba, blocks)) {
-            return;
-        }
-        if (blocks == 0) {
+    public static void read(ITNexus nexus, LogicalUnit unit, ScsiTask task) throws Refusal {
+        byte[] cdb = task.cdb();
+        checkUnprotected(cdb);
+        int bytes = transferBytes(unit, cdb);
+        if (bytes == 0) {
             task.good();
             return;
         }
-        int bytes = (int) blocks * unit.blockBytes();
-        IoRequest request = new IoRequest.Read(unit.volume().id(), lba * unit.blockBytes(), bytes);
-        boolean isForced = forceUnitAccess && unit.volume().hasCache();
+        IoRequest request =
+                new IoRequest.Read(unit.volume().id(), Cdb.lba(cdb) * unit.blockBytes(), bytes);
+        boolean isForced = Cdb.forcesUnitAccess(cdb) && unit.volume().hasCache();
         task.reserve(
                 bytes,
                 () ->
@@ -166,16 +93,6 @@ public final class Transfers {
                                         task.goodWith(done.data());
                                     }
                                 }));
-    }
-
-    private static void writeProtected(
-            ITNexus nexus, LogicalUnit unit, ScsiTask task, long lba, long blocks) {
-        byte[] cdb = task.cdb();
-        if ((cdb[1] & PROTECT_MASK) != 0) {
-            task.check(Sense.INVALID_FIELD_IN_CDB);
-            return;
-        }
-        write(nexus, unit, task, lba, blocks, (cdb[1] & FUA) != 0);
     }
 
     /**
@@ -196,30 +113,22 @@ public final class Transfers {
         return true;
     }
 
-    private static void write(
-            ITNexus nexus,
-            LogicalUnit unit,
-            ScsiTask task,
-            long lba,
-            long blocks,
-            boolean forceUnitAccess) {
-        if (!isPossible(unit, task, lba, blocks)) {
-            return;
-        }
+    public static void write(ITNexus nexus, LogicalUnit unit, ScsiTask task) throws Refusal {
+        byte[] cdb = task.cdb();
+        checkUnprotected(cdb);
         task.receive(
-                (int) blocks * unit.blockBytes(),
+                transferBytes(unit, cdb),
                 () -> {
-                    if (!isWhole(unit, task)) {
-                        return;
+                    if (isWhole(unit, task)) {
+                        nexus.submit(
+                                task,
+                                new IoRequest.Write(
+                                        unit.volume().id(),
+                                        Cdb.lba(cdb) * unit.blockBytes(),
+                                        task.received(),
+                                        Cdb.forcesUnitAccess(cdb)),
+                                _ -> task.good());
                     }
-                    nexus.submit(
-                            task,
-                            new IoRequest.Write(
-                                    unit.volume().id(),
-                                    lba * unit.blockBytes(),
-                                    task.received(),
-                                    forceUnitAccess),
-                            _ -> task.good());
                 });
     }
 }

@@ -1,9 +1,9 @@
 package io.ashlar.iscsi.scsi.block;
 
-import io.ashlar.common.data.Payload;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.ITNexus;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
+import io.ashlar.iscsi.scsi.task.Refusal;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.volume.IoRequest;
@@ -34,11 +34,10 @@ public final class Unmaps {
 
     private Unmaps() {}
 
-    public static void unmap(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
+    public static void unmap(ITNexus nexus, LogicalUnit unit, ScsiTask task) throws Refusal {
         byte[] cdb = task.cdb();
         if ((cdb[1] & ANCHOR) != 0) {
-            task.check(Sense.INVALID_FIELD_IN_CDB);
-            return;
+            throw new Refusal(Sense.INVALID_FIELD_IN_CDB);
         }
         int length = Cdb.u16(cdb, 7);
         if (length == 0) {
@@ -46,45 +45,33 @@ public final class Unmaps {
             return;
         }
         if (length < HEADER_BYTES) {
-            task.check(Sense.PARAMETER_LIST_LENGTH);
-            return;
+            throw new Refusal(Sense.PARAMETER_LIST_LENGTH);
         }
-        task.receive(length, () -> onList(nexus, unit, task, length));
+        task.receiveList(length, length, list -> unmap(nexus, unit, task, parse(list, unit)));
     }
 
-    private static void onList(ITNexus nexus, LogicalUnit unit, ScsiTask task, int length) {
-        Payload received = task.received();
-        if (received.length() < length) {
-            task.check(Sense.PARAMETER_LIST_LENGTH);
-            return;
-        }
-        byte[] list = received.toByteArray();
+    private static Deque<Extent> parse(byte[] list, LogicalUnit unit) throws Refusal {
         int descriptorBytes = Cdb.u16(list, 2);
         // truncate a list that claims to be longer than it is, and ignore a partial descriptor
         int count = Math.min(descriptorBytes, list.length - HEADER_BYTES) / DESCRIPTOR_BYTES;
         if (count > DESCRIPTORS_MAX) {
-            task.check(Sense.INVALID_FIELD_IN_LIST);
-            return;
+            throw new Refusal(Sense.INVALID_FIELD_IN_LIST);
         }
         List<Extent> extents = new ArrayList<>();
         long total = 0;
         for (int i = 0; i < count; i++) {
             int at = HEADER_BYTES + i * DESCRIPTOR_BYTES;
             Extent extent = new Extent(Cdb.i64(list, at), Cdb.u32(list, at + 8));
-            if (!unit.isInRange(extent.lba, extent.blocks)) {
-                task.check(Sense.LBA_OUT_OF_RANGE);
-                return;
-            }
+            unit.checkRange(extent.lba, extent.blocks);
             total += extent.blocks;
             if (extent.blocks > 0) {
                 extents.add(extent);
             }
         }
         if (total > BLOCKS_MAX) {
-            task.check(Sense.INVALID_FIELD_IN_LIST);
-            return;
+            throw new Refusal(Sense.INVALID_FIELD_IN_LIST);
         }
-        unmap(nexus, unit, task, merged(extents));
+        return merged(extents);
     }
 
     /** Merges adjacent extents, which hosts often send. */

@@ -4,6 +4,7 @@ import io.ashlar.common.data.Payload;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.ITNexus;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
+import io.ashlar.iscsi.scsi.task.Refusal;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.volume.IoRequest;
@@ -15,7 +16,7 @@ import java.util.Arrays;
  * initiator's data.
  */
 public final class Verifies {
-    private static final int PROTECT_MASK = 0xE0;
+
     private static final int BYTE_CHECK_MASK = 0x06;
     private static final int NO_COMPARE = 0x00;
     private static final int COMPARE_ALL = 0x02;
@@ -29,46 +30,18 @@ public final class Verifies {
 
     private Verifies() {}
 
-    public static void verify10(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        verify(nexus, unit, task, Cdb.u32(task.cdb(), 2), Cdb.u16(task.cdb(), 7));
-    }
-
-    public static void verify12(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        verify(nexus, unit, task, Cdb.u32(task.cdb(), 2), Cdb.u32(task.cdb(), 6));
-    }
-
-    public static void verify16(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        verify(nexus, unit, task, Cdb.i64(task.cdb(), 2), Cdb.u32(task.cdb(), 10));
-    }
-
-    public static void write10(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        writeAndVerify(nexus, unit, task, Cdb.u32(task.cdb(), 2), Cdb.u16(task.cdb(), 7));
-    }
-
-    public static void write12(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        writeAndVerify(nexus, unit, task, Cdb.u32(task.cdb(), 2), Cdb.u32(task.cdb(), 6));
-    }
-
-    public static void write16(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        writeAndVerify(nexus, unit, task, Cdb.i64(task.cdb(), 2), Cdb.u32(task.cdb(), 10));
-    }
-
-    private static void verify(
-            ITNexus nexus, LogicalUnit unit, ScsiTask task, long lba, long blocks) {
-        int check = task.cdb()[1] & BYTE_CHECK_MASK;
-        if ((task.cdb()[1] & PROTECT_MASK) != 0 || check == RESERVED) {
-            task.check(Sense.INVALID_FIELD_IN_CDB);
-            return;
+    public static void verify(ITNexus nexus, LogicalUnit unit, ScsiTask task) throws Refusal {
+        byte[] cdb = task.cdb();
+        long lba = Cdb.lba(cdb);
+        long blocks = Cdb.blocks(cdb);
+        int check = cdb[1] & BYTE_CHECK_MASK;
+        Transfers.checkUnprotected(cdb);
+        if (check == RESERVED) {
+            throw new Refusal(Sense.INVALID_FIELD_IN_CDB);
         }
-        if (check != COMPARE_ALL) {
-            // at most one block is transferred, so the range may have any length
-            if (!unit.isInRange(lba, blocks)) {
-                task.check(Sense.LBA_OUT_OF_RANGE);
-                return;
-            }
-        } else if (!Transfers.isPossible(unit, task, lba, blocks)) {
-            return;
-        }
+        unit.checkRange(lba, blocks);
+        // otherwise at most one block is transferred, so the range may have any length
+        int wanted = check == COMPARE_ALL ? Transfers.transferBytes(unit, cdb) : unit.blockBytes();
         if (blocks == 0) {
             task.good();
             return;
@@ -78,10 +51,10 @@ public final class Verifies {
         if (check == NO_COMPARE) {
             task.reserve(
                     (int) Math.min(STEP_BYTES, to - from),
-                    () -> compare(nexus, unit, task, from, to, Payload.EMPTY));
+                    () -> compare(nexus, unit, task, from, to, Payload.EMPTY, 0));
             return;
         }
-        int wanted = check == COMPARE_ONE ? unit.blockBytes() : (int) (to - from);
+
         task.receive(
                 wanted,
                 () -> {
@@ -91,39 +64,31 @@ public final class Verifies {
                         return;
                     }
                     long end = check == COMPARE_ONE ? to : from + expected.length();
-                    compare(nexus, unit, task, from, end, expected);
+                    compare(nexus, unit, task, from, end, expected, 0);
                 });
     }
 
-    private static void writeAndVerify(
-            ITNexus nexus, LogicalUnit unit, ScsiTask task, long lba, long blocks) {
-        int check = task.cdb()[1] & BYTE_CHECK_MASK;
-        if ((task.cdb()[1] & PROTECT_MASK) != 0 || check == RESERVED || check == COMPARE_ONE) {
-            task.check(Sense.INVALID_FIELD_IN_CDB);
-            return;
+    public static void write(ITNexus nexus, LogicalUnit unit, ScsiTask task) throws Refusal {
+        byte[] cdb = task.cdb();
+        int check = cdb[1] & BYTE_CHECK_MASK;
+        Transfers.checkUnprotected(cdb);
+        if (check == RESERVED || check == COMPARE_ONE) {
+            throw new Refusal(Sense.INVALID_FIELD_IN_CDB);
         }
-        if (!Transfers.isPossible(unit, task, lba, blocks)) {
-            return;
-        }
-        long from = lba * unit.blockBytes();
+        long from = Cdb.lba(cdb) * unit.blockBytes();
         task.receive(
-                (int) blocks * unit.blockBytes(),
+                Transfers.transferBytes(unit, cdb),
                 () -> {
                     if (!Transfers.isWhole(unit, task)) {
                         return;
                     }
                     Payload data = task.received();
+                    Payload expected = check == COMPARE_ALL ? data : Payload.EMPTY;
+                    long to = from + data.length();
                     nexus.submit(
                             task,
                             new IoRequest.Write(unit.volume().id(), from, data, true),
-                            _ ->
-                                    compare(
-                                            nexus,
-                                            unit,
-                                            task,
-                                            from,
-                                            from + data.length(),
-                                            check == COMPARE_ALL ? data : Payload.EMPTY));
+                            _ -> compare(nexus, unit, task, from, to, expected, 0));
                 });
     }
 
@@ -132,11 +97,6 @@ public final class Verifies {
      * empty {@code expected} only reads.
      */
     private static void compare(
-            ITNexus nexus, LogicalUnit unit, ScsiTask task, long from, long to, Payload expected) {
-        compareFrom(nexus, unit, task, from, to, expected, 0);
-    }
-
-    private static void compareFrom(
             ITNexus nexus,
             LogicalUnit unit,
             ScsiTask task,
@@ -157,7 +117,7 @@ public final class Verifies {
                     if (next < 0) {
                         task.check(Sense.MISCOMPARE);
                     } else {
-                        compareFrom(nexus, unit, task, from + bytes, to, expected, next);
+                        compare(nexus, unit, task, from + bytes, to, expected, next);
                     }
                 });
     }

@@ -4,6 +4,7 @@ import io.ashlar.common.data.Payload;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.ITNexus;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
+import io.ashlar.iscsi.scsi.task.Refusal;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.iscsi.scsi.task.TimeLimit;
@@ -17,9 +18,10 @@ public final class WriteSames {
     /** The most that WRITE SAME (10) can specify. */
     private static final int BLOCKS_MAX = 0xFFFF;
 
-    private static final int PROTECT_MASK = 0xE0;
     private static final int ANCHOR = 0x10;
     private static final int UNMAP = 0x08;
+
+    /** NDOB. The command table rejects it for WRITE SAME (10). */
     private static final int NO_DATA_OUT = 0x01;
 
     /** The bytes per step for a non-zero pattern. */
@@ -32,49 +34,35 @@ public final class WriteSames {
         return Math.min(BLOCKS_MAX, BYTES_MAX / blockBytes);
     }
 
-    public static void same10(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
+    public static void same(ITNexus nexus, LogicalUnit unit, ScsiTask task) throws Refusal {
         byte[] cdb = task.cdb();
-        same(nexus, unit, task, Cdb.u32(cdb, 2), Cdb.u16(cdb, 7), false);
-    }
-
-    public static void same16(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        byte[] cdb = task.cdb();
-        boolean noData = (cdb[1] & NO_DATA_OUT) != 0;
-        same(nexus, unit, task, Cdb.i64(cdb, 2), Cdb.u32(cdb, 10), noData);
-    }
-
-    private static void same(
-            ITNexus nexus, LogicalUnit unit, ScsiTask task, long lba, long blocks, boolean noData) {
-        int flags = task.cdb()[1];
-        if ((flags & PROTECT_MASK) != 0 || (flags & ANCHOR) != 0) {
+        long lba = Cdb.lba(cdb);
+        long blocks = Cdb.blocks(cdb);
+        int flags = cdb[1];
+        Transfers.checkUnprotected(cdb);
+        if ((flags & ANCHOR) != 0) {
             // nothing can be anchored here: ANC_SUP is 0
-            task.check(Sense.INVALID_FIELD_IN_CDB);
-            return;
+            throw new Refusal(Sense.INVALID_FIELD_IN_CDB);
         }
-        if (!unit.isInRange(lba, blocks)) {
-            task.check(Sense.LBA_OUT_OF_RANGE);
-            return;
-        }
+        unit.checkRange(lba, blocks);
         // a length of 0 would mean up to the end, which WSNZ in VPD page B0h rules out
         if (blocks == 0 || blocks > blocksMax(unit.blockBytes())) {
-            task.check(Sense.INVALID_FIELD_IN_CDB);
-            return;
+            throw new Refusal(Sense.INVALID_FIELD_IN_CDB);
         }
         boolean unmap = (flags & UNMAP) != 0;
         long offset = lba * unit.blockBytes();
         long bytes = blocks * unit.blockBytes();
-        if (noData) {
+        if ((flags & NO_DATA_OUT) != 0) {
             zero(nexus, unit, task, offset, bytes, unmap);
             return;
         }
         if (task.offeredBytes() != unit.blockBytes()) {
             // The host must send exactly one block. On a protected unit, libiscsi's test suite
             // expects the protection error first.
-            task.check(
+            throw new Refusal(
                     unit.volume().isWriteProtected()
                             ? Sense.WRITE_PROTECTED
                             : Sense.INVALID_FIELD_IN_CDB);
-            return;
         }
         task.receive(
                 unit.blockBytes(),

@@ -1,9 +1,9 @@
 package io.ashlar.iscsi.scsi.copy;
 
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
+import io.ashlar.iscsi.scsi.task.Refusal;
 import io.ashlar.iscsi.scsi.task.Sense;
 import java.util.LinkedHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The recent copy operations of one I_T nexus, by list identifier. One-byte and four-byte
@@ -15,34 +15,33 @@ public final class CopyLog {
 
     private final LinkedHashMap<Integer, CopyOperation> byListId = new LinkedHashMap<>();
 
-    /** Returns why an operation with this identifier cannot start now, or null. */
-    @Nullable Sense refusal(int listId) {
+    /** Adds an operation, unless one with this identifier cannot start now. */
+    void add(int listId, CopyOperation operation) throws Refusal {
         CopyOperation former = byListId.get(listId);
         if (former != null && former.isInProgress()) {
-            return Sense.OPERATION_IN_PROGRESS;
+            throw new Refusal(Sense.OPERATION_IN_PROGRESS);
         }
-        boolean hasRoom =
-                byListId.size() < KEPT_MAX
-                        || byListId.values().stream().anyMatch(each -> !each.isInProgress());
-        return hasRoom ? null : Sense.INSUFFICIENT_RESOURCES;
-    }
-
-    /** Adds an operation that {@link #refusal} has allowed. */
-    void add(int listId, CopyOperation operation) {
         byListId.remove(listId);
         if (byListId.size() >= KEPT_MAX) {
-            for (var entry : byListId.entrySet()) {
-                if (!entry.getValue().isInProgress()) {
-                    byListId.remove(entry.getKey());
-                    break;
-                }
-            }
+            byListId.values().remove(oldestEnded());
         }
         byListId.put(listId, operation);
     }
 
-    @Nullable CopyOperation get(int listId) {
-        return byListId.get(listId);
+    private CopyOperation oldestEnded() throws Refusal {
+        return byListId.values().stream()
+                .filter(each -> !each.isInProgress())
+                .findFirst()
+                .orElseThrow(() -> new Refusal(Sense.INSUFFICIENT_RESOURCES));
+    }
+
+    /** Returns the operation that a CDB names. */
+    CopyOperation get(int listId) throws Refusal {
+        CopyOperation operation = byListId.get(listId);
+        if (operation == null) {
+            throw new Refusal(Sense.INVALID_FIELD_IN_CDB);
+        }
+        return operation;
     }
 
     void forget(int listId) {

@@ -2,6 +2,7 @@ package io.ashlar.iscsi.scsi.copy;
 
 import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
+import io.ashlar.iscsi.scsi.task.Refusal;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import io.ashlar.iscsi.scsi.task.Sense;
 
@@ -26,21 +27,15 @@ public final class CopyResults {
 
     private CopyResults() {}
 
-    public static void status(CopyNexus nexus, LogicalUnit unit, ScsiTask task) {
+    public static void status(CopyNexus nexus, LogicalUnit unit, ScsiTask task) throws Refusal {
         CopyOperation copy = nexus.copies().get((int) Cdb.u32(task.cdb(), 2));
-        if (copy == null) {
-            task.check(Sense.INVALID_FIELD_IN_CDB);
-        } else {
-            task.respond(describe(copy, unit, 0), Cdb.u32(task.cdb(), 10));
-        }
+        task.respond(describe(copy, unit, 0), Cdb.u32(task.cdb(), 10));
     }
 
-    public static void tokenInformation(CopyNexus nexus, LogicalUnit unit, ScsiTask task) {
+    public static void tokenInformation(CopyNexus nexus, LogicalUnit unit, ScsiTask task)
+            throws Refusal {
         CopyOperation copy = nexus.copies().get((int) Cdb.u32(task.cdb(), 2));
-        if (copy == null) {
-            task.check(Sense.INVALID_FIELD_IN_CDB);
-            return;
-        }
+
         byte[] token = copy.token();
         int descriptor = token.length == 0 ? 0 : 2 + token.length;
         byte[] data = describe(copy, unit, 4 + descriptor);
@@ -79,11 +74,10 @@ public final class CopyResults {
     }
 
     /** Completes once the operation has no I/O in flight. */
-    public static void abort(CopyNexus nexus, LogicalUnit unit, ScsiTask task) {
+    public static void abort(CopyNexus nexus, LogicalUnit unit, ScsiTask task) throws Refusal {
         CopyOperation copy = nexus.copies().get((int) Cdb.u32(task.cdb(), 2));
-        if (copy == null || !copy.isInProgress()) {
-            task.check(Sense.INVALID_FIELD_IN_CDB);
-            return;
+        if (!copy.isInProgress()) {
+            throw new Refusal(Sense.INVALID_FIELD_IN_CDB);
         }
         copy.cancel();
         awaitEnd(copy, task);

@@ -55,22 +55,14 @@ public final class ExtendedCopies {
         } else if (length < CopyList.HEADER_BYTES || length > LIST_BYTES_MAX) {
             task.check(Sense.PARAMETER_LIST_LENGTH);
         } else {
-            task.receive((int) length, () -> onList(nexus, unit, task, (int) length));
+            task.receiveList(
+                    (int) length,
+                    (int) length,
+                    list -> onList(nexus, unit, task, CopyList.parse(list, nexus.units())));
         }
     }
 
-    private static void onList(CopyNexus nexus, LogicalUnit unit, ScsiTask task, int length) {
-        if (task.received().length() < length) {
-            task.check(Sense.PARAMETER_LIST_LENGTH);
-            return;
-        }
-        CopyList list;
-        try {
-            list = CopyList.parse(task.received().toByteArray(), nexus.units());
-        } catch (Refusal refusal) {
-            task.check(refusal.sense());
-            return;
-        }
+    private static void onList(CopyNexus nexus, LogicalUnit unit, ScsiTask task, CopyList list) {
         if (list.isWritable()) {
             start(nexus, unit, task, list);
             return;
@@ -92,12 +84,12 @@ public final class ExtendedCopies {
     private static void start(CopyNexus nexus, LogicalUnit unit, ScsiTask task, CopyList list) {
         CopyOperation copy = new CopyOperation(task, ACTION, unit);
         if (list.listId() >= 0) {
-            Sense refusal = nexus.copies().refusal(list.listId());
-            if (refusal != null) {
-                task.check(refusal);
+            try {
+                nexus.copies().add(list.listId(), copy);
+            } catch (Refusal refusal) {
+                task.check(refusal.sense());
                 return;
             }
-            nexus.copies().add(list.listId(), copy);
         }
         if (list.extents().isEmpty()) {
             copy.end(Completion.GOOD);
@@ -156,13 +148,10 @@ public final class ExtendedCopies {
     }
 
     /** RECEIVE COPY STATUS (LID1), SPC-4 section 6.17. */
-    public static void status(CopyNexus nexus, LogicalUnit unit, ScsiTask task) {
+    public static void status(CopyNexus nexus, LogicalUnit unit, ScsiTask task) throws Refusal {
         int listId = Cdb.u8(task.cdb(), 2);
         CopyOperation copy = nexus.copies().get(listId);
-        if (copy == null) {
-            task.check(Sense.INVALID_FIELD_IN_CDB);
-            return;
-        }
+
         if (!copy.isInProgress()) {
             nexus.copies().forget(listId);
         }

@@ -26,57 +26,25 @@ public final class PopulateTokens {
     private static final int RANGES = 14;
     private static final int HEADER_BYTES = 16;
     private static final int DATA_LENGTH_MIN = 0x1E;
-    private static final int IMMEDIATE = 0x01;
-    private static final int TYPE_VALID = 0x02;
 
-    /** The size of a list with one descriptor more than the limit. */
-    private static final int LIST_BYTES_MAX =
-            HEADER_BYTES + (TokenRanges.RANGES_MAX + 1) * TokenRanges.DESCRIPTOR_BYTES;
+    private static final int TYPE_VALID = 0x02;
 
     private PopulateTokens() {}
 
     public static void populate(CopyNexus nexus, LogicalUnit unit, ScsiTask task) {
-        long length = Cdb.u32(task.cdb(), 10);
-        if (length == 0) {
-            task.good();
-        } else if (length < HEADER_BYTES) {
-            task.check(Sense.PARAMETER_LIST_LENGTH);
-        } else {
-            task.receive((int) Math.min(length, LIST_BYTES_MAX), () -> onList(nexus, unit, task));
-        }
+        TokenCommands.receive(task, HEADER_BYTES, list -> onList(nexus, unit, task, list));
     }
 
-    private static void onList(CopyNexus nexus, LogicalUnit unit, ScsiTask task) {
-        byte[] list = task.received().toByteArray();
-        if (list.length < HEADER_BYTES) {
-            task.check(Sense.PARAMETER_LIST_LENGTH);
-            return;
-        }
+    private static void onList(CopyNexus nexus, LogicalUnit unit, ScsiTask task, byte[] list)
+            throws Refusal {
         long type = (list[2] & TYPE_VALID) != 0 ? Cdb.u32(list, 8) : RodToken.POINT_IN_TIME;
         if (Cdb.u16(list, 0) < DATA_LENGTH_MIN
                 || Cdb.u32(list, 4) > CopyPoint.LIFETIME_SECONDS
                 || !RodToken.isPointInTime(type)) {
-            task.check(Sense.INVALID_FIELD_IN_LIST);
-            return;
+            throw new Refusal(Sense.INVALID_FIELD_IN_LIST);
         }
-        List<ByteRange> ranges;
-        try {
-            ranges = TokenRanges.parse(list, RANGES, unit);
-        } catch (Refusal refusal) {
-            task.check(refusal.sense());
-            return;
-        }
-        int listId = (int) Cdb.u32(task.cdb(), 6);
-        Sense refusal = nexus.copies().refusal(listId);
-        if (refusal != null) {
-            task.check(refusal);
-            return;
-        }
-        CopyOperation copy = new CopyOperation(task, ACTION, unit);
-        nexus.copies().add(listId, copy);
-        if ((list[2] & IMMEDIATE) != 0) {
-            copy.continueInBackground();
-        }
+        List<ByteRange> ranges = TokenRanges.parse(list, RANGES, unit);
+        CopyOperation copy = TokenCommands.begin(nexus, unit, task, ACTION, list);
         if (ranges.isEmpty()) {
             copy.end(Completion.GOOD); // no token for an empty list
             return;

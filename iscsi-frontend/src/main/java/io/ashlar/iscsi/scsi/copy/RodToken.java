@@ -7,6 +7,7 @@ import io.ashlar.iscsi.scsi.block.Capacity;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.Designators;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
+import io.ashlar.iscsi.scsi.task.Refusal;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.volume.ByteRange;
@@ -16,8 +17,8 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Consumer;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.spec.IvParameterSpec;
@@ -76,6 +77,10 @@ final class RodToken {
     private static final byte ENCRYPTION = 1;
     private static final byte SEALING = 2;
 
+    interface Found {
+        void accept(Rod rod) throws Refusal;
+    }
+
     private RodToken() {}
 
     /**
@@ -132,7 +137,7 @@ final class RodToken {
     }
 
     /** Resolves a token. An invalid one fails the task, per SPC-4 section 5.17.6.5.2.3. */
-    static void find(byte[] token, UUID cluster, ScsiTask task, Consumer<Rod> found) {
+    static void find(byte[] token, UUID cluster, ScsiTask task, Found found) throws Refusal {
         long type = Cdb.u32(token, 0);
         if (Cdb.u16(token, 6) != LENGTH) {
             task.check(Sense.TOKEN_LENGTH);
@@ -149,10 +154,10 @@ final class RodToken {
                     new VolumeId(Cdb.i64(token, VOLUME)),
                     Cdb.i64(token, NUMBER),
                     point -> {
-                        if (point.isEmpty()) {
-                            task.check(Sense.TOKEN_UNKNOWN);
-                        } else {
-                            open(token, point.get(), task, found);
+                        try {
+                            found.accept(open(token, point));
+                        } catch (Refusal refusal) {
+                            task.check(refusal.sense());
                         }
                     });
         }
@@ -164,15 +169,14 @@ final class RodToken {
         return Arrays.equals(name, TARGET, VOLUME, token, TARGET, VOLUME);
     }
 
-    private static void open(byte[] token, CopyPoint point, ScsiTask task, Consumer<Rod> found) {
+    private static Rod open(byte[] token, Optional<CopyPoint> named) throws Refusal {
+        CopyPoint point = named.orElseThrow(() -> new Refusal(Sense.TOKEN_UNKNOWN));
         byte[] sealed = Arrays.copyOfRange(token, SEAL, BYTES);
         if (!MessageDigest.isEqual(sealed, seal(token, point.key()))) {
-            task.check(Sense.TOKEN_CORRUPT);
-            return;
+            throw new Refusal(Sense.TOKEN_CORRUPT);
         }
         if (point.isExpired()) {
-            task.check(Sense.TOKEN_EXPIRED);
-            return;
+            throw new Refusal(Sense.TOKEN_EXPIRED);
         }
         byte[] plain = token.clone();
         encrypt(plain, point.key());
@@ -185,7 +189,7 @@ final class RodToken {
                 ranges.add(new ByteRange(sector * SECTOR_BYTES, sectors * SECTOR_BYTES));
             }
         }
-        found.accept(new Rod.Kept(point, ranges));
+        return new Rod.Kept(point, ranges);
     }
 
     /** Encrypts or decrypts. The key is unique to the token, so the counter can start at 0. */

@@ -46,9 +46,7 @@ final class TokenRanges {
         for (int each = first; each < end; each += DESCRIPTOR_BYTES) {
             long lba = Cdb.i64(list, each);
             long blocks = Cdb.u32(list, each + Long.BYTES);
-            if (!unit.isInRange(lba, blocks)) {
-                throw new Refusal(Sense.LBA_OUT_OF_RANGE);
-            }
+            unit.checkRange(lba, blocks);
             ByteRange range = new ByteRange(lba * unit.blockBytes(), blocks * unit.blockBytes());
             bytes += range.bytes();
             if (bytes > BYTES_MAX || ranges.stream().anyMatch(range::overlaps)) {

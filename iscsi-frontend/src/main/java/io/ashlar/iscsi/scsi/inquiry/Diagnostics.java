@@ -38,7 +38,8 @@ public final class Diagnostics {
         boolean isKnown = code == 0 || (code == FOREGROUND_SHORT && !isDefault);
         int length = Cdb.u16(cdb, 3);
         if (length != 0 && code == 0 && !isDefault && (cdb[1] & PAGE_FORMAT) != 0) {
-            task.receive(Math.min(length, PAGE_BYTES), () -> onPage(task, length));
+            task.receiveList(
+                    PAGE_BYTES, Math.min(length, PAGE_BYTES), page -> onPage(task, page, length));
         } else if (!isKnown || length != 0) {
             task.check(Sense.INVALID_FIELD_IN_CDB);
         } else if (code == 0 && !isDefault) {
@@ -55,9 +56,8 @@ public final class Diagnostics {
     }
 
     /** The host fetches the page afterwards. */
-    private static void onPage(ScsiTask task, int length) {
-        byte[] page = task.received().toByteArray();
-        if (length != PAGE_BYTES || page.length != PAGE_BYTES) {
+    private static void onPage(ScsiTask task, byte[] page, int length) {
+        if (length != PAGE_BYTES) {
             task.check(Sense.PARAMETER_LIST_LENGTH);
         } else if (Cdb.u32(page, 0) != 0) {
             task.check(Sense.INVALID_FIELD_IN_LIST);

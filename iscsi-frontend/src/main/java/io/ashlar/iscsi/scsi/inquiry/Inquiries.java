@@ -4,6 +4,7 @@ import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.ITNexus;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
 import io.ashlar.iscsi.scsi.task.Lun;
+import io.ashlar.iscsi.scsi.task.Refusal;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.iscsi.scsi.task.UnitAttention;
@@ -166,19 +167,8 @@ public final class Inquiries {
     }
 
     /** PRE-FETCH, SBC-3 section 5.8: a no-op, since the page cache fills on demand. */
-    public static void prefetch10(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        prefetch(unit, task, Cdb.u32(task.cdb(), 2), Cdb.u16(task.cdb(), 7));
-    }
-
-    public static void prefetch16(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        prefetch(unit, task, Cdb.i64(task.cdb(), 2), Cdb.u32(task.cdb(), 10));
-    }
-
-    private static void prefetch(LogicalUnit unit, ScsiTask task, long lba, long blocks) {
-        if (unit.isInRange(lba, blocks)) {
-            task.good();
-        } else {
-            task.check(Sense.LBA_OUT_OF_RANGE);
-        }
+    public static void prefetch(ITNexus nexus, LogicalUnit unit, ScsiTask task) throws Refusal {
+        unit.checkRange(Cdb.lba(task.cdb()), Cdb.blocks(task.cdb()));
+        task.good();
     }
 }

@@ -61,21 +61,11 @@ public final class ModeSelects {
             task.check(Sense.PARAMETER_LIST_LENGTH);
             return;
         }
-        task.receive(
+        task.receiveList(
                 length,
-                () -> {
-                    byte[] list = task.received().toByteArray();
-                    if (list.length < length) {
-                        task.check(Sense.PARAMETER_LIST_LENGTH);
-                        return;
-                    }
-                    Control wanted;
-                    try {
-                        wanted = parse(nexus, unit, list, headerBytes);
-                    } catch (Refusal refusal) {
-                        task.check(refusal.sense());
-                        return;
-                    }
+                length,
+                list -> {
+                    Control wanted = parse(nexus, unit, list, headerBytes);
                     if (wanted == null) {
                         task.good();
                     } else {

@@ -4,13 +4,14 @@ import io.ashlar.common.NodeId;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.ITNexus;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
+import io.ashlar.iscsi.scsi.task.Refusal;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.PathState;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ public final class PortGroupChanges {
 
     private PortGroupChanges() {}
 
-    public static void set(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
+    public static void set(ITNexus nexus, LogicalUnit unit, ScsiTask task) throws Refusal {
         long length = Cdb.u32(task.cdb(), 6);
         if (length == 0) {
             task.good(); // an empty list is not an error
@@ -39,21 +40,15 @@ public final class PortGroupChanges {
         if (length > LIST_BYTES_MAX
                 || length < HEADER_BYTES
                 || (length - HEADER_BYTES) % DESCRIPTOR_BYTES != 0) {
-            task.check(Sense.PARAMETER_LIST_LENGTH);
-            return;
+            throw new Refusal(Sense.PARAMETER_LIST_LENGTH);
         }
-        task.receive((int) length, () -> onList(nexus, unit, task, (int) length));
+        task.receiveList((int) length, (int) length, list -> onList(nexus, unit, task, list));
     }
 
-    private static void onList(ITNexus nexus, LogicalUnit unit, ScsiTask task, int length) {
-        byte[] list = task.received().toByteArray();
-        if (list.length < length) {
-            task.check(Sense.PARAMETER_LIST_LENGTH);
-            return;
-        }
+    private static void onList(ITNexus nexus, LogicalUnit unit, ScsiTask task, byte[] list)
+            throws Refusal {
         SortedMap<NodeId, PathState> paths = nexus.paths(unit.volume().id());
-        SortedMap<NodeId, Integer> wanted = wanted(list, paths);
-        NodeId target = wanted == null ? null : optimized(wanted, paths);
+        NodeId target = optimized(wanted(list, paths), paths);
         if (target == null) {
             task.check(Sense.INVALID_FIELD_IN_LIST);
         } else if (paths.get(target) == PathState.OPTIMIZED) {
@@ -63,9 +58,9 @@ public final class PortGroupChanges {
         }
     }
 
-    /** Returns the requested state by group, or null if the list is invalid. */
-    private static @Nullable SortedMap<NodeId, Integer> wanted(
-            byte[] list, SortedMap<NodeId, PathState> paths) {
+    /** Returns the requested state by group. */
+    private static SortedMap<NodeId, Integer> wanted(
+            byte[] list, SortedMap<NodeId, PathState> paths) throws Refusal {
         SortedMap<NodeId, Integer> wanted = new TreeMap<>();
         for (int at = HEADER_BYTES; at < list.length; at += DESCRIPTOR_BYTES) {
             int state = list[at] & STATE_MASK;
@@ -77,7 +72,7 @@ public final class PortGroupChanges {
                             && paths.containsKey(new NodeId(group))
                             && (state == PortGroups.OPTIMIZED || state == PortGroups.NON_OPTIMIZED);
             if (!isPossible || wanted.put(new NodeId(group), state) != null) {
-                return null;
+                throw new Refusal(Sense.INVALID_FIELD_IN_LIST);
             }
         }
         return wanted;
@@ -86,12 +81,10 @@ public final class PortGroupChanges {
     /** Returns the group that is to be active/optimized, or null unless there is exactly one. */
     private static @Nullable NodeId optimized(
             SortedMap<NodeId, Integer> wanted, SortedMap<NodeId, PathState> paths) {
-        List<NodeId> asked = new ArrayList<>();
-        wanted.forEach((group, state) -> {
-            if (state == PortGroups.OPTIMIZED) {
-                asked.add(group);
-            }
-        });
+        List<NodeId> asked =
+                wanted.keySet().stream()
+                        .filter(group -> Objects.equals(wanted.get(group), PortGroups.OPTIMIZED))
+                        .toList();
         if (!asked.isEmpty()) {
             return asked.size() == 1 ? asked.getFirst() : null;
         }

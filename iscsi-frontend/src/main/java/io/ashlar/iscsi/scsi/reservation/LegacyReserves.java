@@ -5,7 +5,6 @@ import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.iscsi.scsi.task.ITNexus;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
-import io.ashlar.volume.IoRequest;
 
 /**
  * RESERVE and RELEASE (6) and (10), SPC-2 sections 7.21 to 7.24, of whole logical units and for the
@@ -15,26 +14,14 @@ public final class LegacyReserves {
     private LegacyReserves() {}
 
     public static void reserve(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        change(
-                nexus,
-                unit,
-                task,
-                new ReservationChange.LegacyReserve(nexus.nexus(), LegacyReservation.OF_SENDER));
+        var change =
+                new ReservationChange.LegacyReserve(nexus.nexus(), LegacyReservation.OF_SENDER);
+        ReserveOut.change(nexus, unit, task, change);
     }
 
     public static void release(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
-        change(
-                nexus,
-                unit,
-                task,
-                new ReservationChange.LegacyRelease(nexus.nexus(), LegacyReservation.OF_SENDER));
-    }
-
-    private static void change(
-            ITNexus nexus, LogicalUnit unit, ScsiTask task, ReservationChange change) {
-        nexus.submit(
-                task,
-                new IoRequest.ChangeReservations(unit.volume().id(), change),
-                _ -> task.good());
+        var change =
+                new ReservationChange.LegacyRelease(nexus.nexus(), LegacyReservation.OF_SENDER);
+        ReserveOut.change(nexus, unit, task, change);
     }
 }

@@ -11,7 +11,6 @@ public final class LogicalUnit {
      */
     public static final boolean TAS_BY_DEFAULT = true;
 
-    private final int number;
     private VolumeInfo volume;
 
     /** Bits of {@link UnitAttention}. */
@@ -20,13 +19,9 @@ public final class LogicalUnit {
     private boolean descriptorSense;
     private boolean taskAborted = TAS_BY_DEFAULT;
 
-    public LogicalUnit(int number, VolumeInfo volume) {
-        this.number = number;
-        this.volume = volume;
-    }
+    public LogicalUnit(VolumeInfo volume) {
 
-    int number() {
-        return number;
+        this.volume = volume;
     }
 
     public VolumeInfo volume() {
@@ -47,6 +42,12 @@ public final class LogicalUnit {
 
     public boolean isInRange(long lba, long count) {
         return lba >= 0 && count >= 0 && lba <= blocks() && count <= blocks() - lba;
+    }
+
+    public void checkRange(long lba, long count) throws Refusal {
+        if (!isInRange(lba, count)) {
+            throw new Refusal(Sense.LBA_OUT_OF_RANGE);
+        }
     }
 
     /** D_SENSE of the control mode page, as this nexus has set it. */

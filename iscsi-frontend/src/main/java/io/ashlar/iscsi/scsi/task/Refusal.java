@@ -1,6 +1,6 @@
 package io.ashlar.iscsi.scsi.task;
 
-/** An invalid parameter list. */
+/** An invalid CDB or parameter list. The command ends with CHECK CONDITION. */
 public final class Refusal extends Exception {
     private static final long serialVersionUID = 1;
     private final transient Sense sense;

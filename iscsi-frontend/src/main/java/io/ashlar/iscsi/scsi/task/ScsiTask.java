@@ -44,6 +44,31 @@ public interface ScsiTask {
      */
     void receive(int bytes, Runnable next);
 
+    /** Continues a command with its parameter list. */
+    @FunctionalInterface
+    interface ListHandler {
+        void accept(byte[] list) throws Refusal;
+    }
+
+    /**
+     * Like {@link #receive}, for a parameter list. One below {@code bytesMin} fails the command.
+     */
+    default void receiveList(int bytesMin, int bytes, ListHandler next) {
+        receive(
+                bytes,
+                () -> {
+                    byte[] list = received().toByteArray();
+                    try {
+                        if (list.length < bytesMin) {
+                            throw new Refusal(Sense.PARAMETER_LIST_LENGTH);
+                        }
+                        next.accept(list);
+                    } catch (Refusal refusal) {
+                        check(refusal.sense());
+                    }
+                });
+    }
+
     /** Returns the received data. Ownership of the array passes to the caller. */
     Payload received();
 
