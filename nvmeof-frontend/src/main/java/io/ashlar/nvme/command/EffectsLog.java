@@ -8,7 +8,8 @@ import io.ashlar.common.data.Payload;
  */
 public final class EffectsLog {
     private static final int BYTES = 4096;
-    private static final int IO_COMMANDS = 1024;
+    private static final int OPCODES = 256;
+    private static final int IO_COMMANDS = 4 * OPCODES;
     private static final int SUPPORTED = 1;
     private static final int CHANGES_CONTENTS = 1 << 1;
 
@@ -22,21 +23,6 @@ public final class EffectsLog {
         Opcodes.KEEP_ALIVE
     };
 
-    private static final int[] READING = {
-        Opcodes.FLUSH,
-        Opcodes.READ,
-        Opcodes.COMPARE,
-        Opcodes.VERIFY,
-        Opcodes.RESERVATION_REGISTER,
-        Opcodes.RESERVATION_REPORT,
-        Opcodes.RESERVATION_ACQUIRE,
-        Opcodes.RESERVATION_RELEASE
-    };
-
-    private static final int[] WRITING = {
-        Opcodes.WRITE, Opcodes.WRITE_ZEROES, Opcodes.DATASET_MANAGEMENT, Opcodes.COPY
-    };
-
     private EffectsLog() {}
 
     public static Payload encode() {
@@ -44,11 +30,11 @@ public final class EffectsLog {
         for (int opcode : ADMIN) {
             data.u32(4 * opcode, SUPPORTED);
         }
-        for (int opcode : READING) {
-            data.u32(IO_COMMANDS + 4 * opcode, SUPPORTED);
-        }
-        for (int opcode : WRITING) {
-            data.u32(IO_COMMANDS + 4 * opcode, SUPPORTED | CHANGES_CONTENTS);
+        for (int opcode = 0; opcode < OPCODES; opcode++) {
+            if (Opcodes.isOfIo(opcode)) {
+                int effects = Opcodes.changesContents(opcode) ? CHANGES_CONTENTS : 0;
+                data.u32(IO_COMMANDS + 4 * opcode, SUPPORTED | effects);
+            }
         }
         return data.done();
     }

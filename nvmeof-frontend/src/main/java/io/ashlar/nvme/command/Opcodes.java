@@ -38,4 +38,24 @@ public final class Opcodes {
     public static final int DISCONNECT = 0x08;
 
     private Opcodes() {}
+
+    /** Whether I/O queues support a command, other than one of Fabrics. */
+    public static boolean isOfIo(int opcode) {
+        return switch (opcode) {
+            case FLUSH, READ, COMPARE, VERIFY -> true;
+            case RESERVATION_REGISTER,
+                    RESERVATION_REPORT,
+                    RESERVATION_ACQUIRE,
+                    RESERVATION_RELEASE ->
+                    true;
+            default -> changesContents(opcode);
+        };
+    }
+
+    static boolean changesContents(int opcode) {
+        return opcode == WRITE
+                || opcode == WRITE_ZEROES
+                || opcode == DATASET_MANAGEMENT
+                || opcode == COPY;
+    }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.nvme.command;
 
 import io.ashlar.common.data.Payload;
+import java.util.List;
 
 /** Supported Log Pages log page, base specification section 5.16.1.1. */
 public final class SupportedLogPages {
@@ -8,7 +9,7 @@ public final class SupportedLogPages {
 
     private SupportedLogPages() {}
 
-    public static Payload encode(int... pages) {
+    public static Payload encode(List<Integer> pages) {
         Structure data = new Structure(4 * 256);
         for (int page : pages) {
             data.u32(4 * page, SUPPORTED);

@@ -77,35 +77,20 @@ final class AdminCommands {
             command.succeedWith(controller.describe());
             return;
         }
-        if (controller.isDiscovery()) {
+        boolean namesCommandSet =
+                what >= NAMESPACE_OF_COMMAND_SET && what <= ACTIVE_NAMESPACES_OF_COMMAND_SET;
+        if (controller.isDiscovery() || (namesCommandSet && !isNvm)) {
             command.fail(Status.INVALID_FIELD);
             return;
         }
         int id = entry.namespaceId();
         switch (what) {
-            case ACTIVE_NAMESPACES -> list(command, id);
-            case ACTIVE_NAMESPACES_OF_COMMAND_SET -> {
-                if (isNvm) {
-                    list(command, id);
-                } else {
-                    command.fail(Status.INVALID_FIELD);
-                }
-            }
-            case CONTROLLER_OF_COMMAND_SET -> {
-                if (isNvm) {
-                    command.succeedWith(IdentifyNvmController.encode());
-                } else {
-                    command.fail(Status.INVALID_FIELD);
-                }
-            }
-            case NAMESPACE_OF_COMMAND_SET -> {
-                if (isNvm) {
-                    describe(command, what, id);
-                } else {
-                    command.fail(Status.INVALID_FIELD);
-                }
-            }
-            case NAMESPACE, NAMESPACE_DESCRIPTORS, NAMESPACE_OF_ANY_COMMAND_SET ->
+            case ACTIVE_NAMESPACES, ACTIVE_NAMESPACES_OF_COMMAND_SET -> list(command, id);
+            case CONTROLLER_OF_COMMAND_SET -> command.succeedWith(IdentifyNvmController.encode());
+            case NAMESPACE,
+                    NAMESPACE_OF_COMMAND_SET,
+                    NAMESPACE_DESCRIPTORS,
+                    NAMESPACE_OF_ANY_COMMAND_SET ->
                     describe(command, what, id);
             default -> command.fail(Status.INVALID_FIELD);
         }

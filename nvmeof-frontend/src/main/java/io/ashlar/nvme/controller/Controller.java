@@ -2,6 +2,7 @@ package io.ashlar.nvme.controller;
 
 import io.ashlar.common.Shard;
 import io.ashlar.common.data.Payload;
+import io.ashlar.common.queue.FanOut;
 import io.ashlar.nvme.command.ConnectRequest;
 import io.ashlar.nvme.command.DiscoveryLog;
 import io.ashlar.nvme.command.IdentifyController;
@@ -205,23 +206,16 @@ final class Controller {
      * @param done runs when none of their commands can take effect any more
      */
     void endIoQueues(String reason, Runnable done) {
-        List<QueueSlot> ending = new ArrayList<>(queues.tailMap(1).values());
-        int[] left = {ending.size() + 1};
-        Runnable one =
-                () -> {
-                    if (--left[0] == 0) {
-                        done.run();
-                    }
-                };
-        for (QueueSlot slot : ending) {
-            slot.end(
-                    reason,
-                    () -> {
-                        remove(slot);
-                        shard.runOrExecute(one);
-                    });
-        }
-        one.run();
+        FanOut.forAll(
+                queues.tailMap(1).values(),
+                (slot, one) ->
+                        slot.end(
+                                reason,
+                                () -> {
+                                    remove(slot);
+                                    shard.runOrExecute(one);
+                                }),
+                done);
     }
 
     // ---- termination

@@ -3,7 +3,6 @@ package io.ashlar.nvme.controller;
 import io.ashlar.common.data.Payload;
 import io.ashlar.nvme.command.IdentifyNamespace;
 import io.ashlar.nvme.command.Status;
-import io.ashlar.nvme.command.SubmissionEntry;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.VolumeInfo;
 import io.netty.buffer.ByteBuf;
@@ -104,10 +103,9 @@ final class CopyCommand {
     }
 
     private void write(Payload data) {
-        SubmissionEntry entry = command.entry();
-        boolean isForced = (entry.dword12() & IoCommands.FORCE_UNIT_ACCESS) != 0;
+
         command.submit(
-                new IoRequest.Write(volume.id(), destination(), data, isForced),
+                new IoRequest.Write(volume.id(), destination(), data, IoCommands.isForced(command)),
                 _ -> command.succeed());
     }
 }

@@ -19,7 +19,7 @@ final class IoCommands {
     /** Maximum data of one command, as reported in MDTS. */
     static final int BYTES_MAX = 4096 << IdentifyController.MDTS;
 
-    static final int FORCE_UNIT_ACCESS = 1 << 30;
+    private static final int FORCE_UNIT_ACCESS = 1 << 30;
 
     private static final int DEALLOCATE = 1 << 25;
 
@@ -41,7 +41,7 @@ final class IoCommands {
             return;
         }
         VolumeInfo volume = command.controller().namespaces().find(entry.namespaceId());
-        if (!isKnown(entry.opcode())) {
+        if (!Opcodes.isOfIo(entry.opcode())) {
             command.fail(Status.INVALID_OPCODE);
         } else if (volume == null) {
             command.fail(Status.INVALID_NAMESPACE);
@@ -50,39 +50,34 @@ final class IoCommands {
         }
     }
 
-    private static boolean isKnown(int opcode) {
-        return switch (opcode) {
-            case Opcodes.FLUSH,
-                    Opcodes.READ,
-                    Opcodes.WRITE,
-                    Opcodes.COMPARE,
-                    Opcodes.WRITE_ZEROES,
-                    Opcodes.DATASET_MANAGEMENT,
-                    Opcodes.VERIFY,
-                    Opcodes.COPY,
-                    Opcodes.RESERVATION_REGISTER,
-                    Opcodes.RESERVATION_REPORT,
-                    Opcodes.RESERVATION_ACQUIRE,
-                    Opcodes.RESERVATION_RELEASE ->
-                    true;
-            default -> false;
-        };
-    }
-
     private static void start(Command command, SubmissionEntry entry, VolumeInfo volume) {
         switch (entry.opcode()) {
-            case Opcodes.READ -> read(command, entry, volume);
-            case Opcodes.WRITE -> write(command, entry, volume);
-            case Opcodes.COMPARE -> compare(command, entry, volume);
-            case Opcodes.WRITE_ZEROES -> writeZeroes(command, entry, volume);
+            case Opcodes.READ, Opcodes.WRITE, Opcodes.COMPARE -> onRange(command, volume, true);
+            case Opcodes.WRITE_ZEROES, Opcodes.VERIFY -> onRange(command, volume, false);
             case Opcodes.DATASET_MANAGEMENT -> manage(command, entry, volume);
-            case Opcodes.VERIFY -> verify(command, entry, volume);
+
             case Opcodes.COPY -> CopyCommand.start(command, volume);
             case Opcodes.RESERVATION_REGISTER -> ReservationCommands.register(command, volume);
             case Opcodes.RESERVATION_REPORT -> ReservationCommands.report(command, volume);
             case Opcodes.RESERVATION_ACQUIRE -> ReservationCommands.acquire(command, volume);
             case Opcodes.RESERVATION_RELEASE -> ReservationCommands.release(command, volume);
             default -> command.submit(new IoRequest.Flush(volume.id()), _ -> command.succeed());
+        }
+    }
+
+    private static void onRange(Command command, VolumeInfo volume, boolean hasData) {
+        SubmissionEntry entry = command.entry();
+        if (!validateRange(command, volume, entry.firstBlock(), entry.blocks(), hasData)) {
+            return;
+        }
+        long offset = entry.firstBlock() * volume.logicalBlockBytes();
+        int bytes = entry.blocks() * volume.logicalBlockBytes();
+        switch (entry.opcode()) {
+            case Opcodes.READ -> read(command, volume, offset, bytes);
+            case Opcodes.WRITE -> write(command, volume, offset, bytes);
+            case Opcodes.COMPARE -> compare(command, volume, offset, bytes);
+            case Opcodes.VERIFY -> verify(command, volume, offset, bytes);
+            default -> writeZeroes(command, volume, offset, bytes);
         }
     }
 
@@ -101,25 +96,20 @@ final class IoCommands {
         return true;
     }
 
-    private static void read(Command command, SubmissionEntry entry, VolumeInfo volume) {
-        if (!validateRange(command, volume, entry.firstBlock(), entry.blocks(), true)) {
-            return;
-        }
-        int bytes = entry.blocks() * volume.logicalBlockBytes();
-        if (entry.sglLength() < bytes) {
+    private static void read(Command command, VolumeInfo volume, long offset, int bytes) {
+        if (command.entry().sglLength() < bytes) {
             command.fail(Status.DATA_LENGTH_INVALID);
             return;
         }
-        long offset = entry.firstBlock() * volume.logicalBlockBytes();
+        var read = new IoRequest.Read(volume.id(), offset, bytes);
         command.reserve(
                 bytes,
                 () ->
                         command.submit(
-                                new IoRequest.Read(volume.id(), offset, bytes),
+                                read,
                                 result ->
                                         whenStable(
                                                 command,
-                                                entry,
                                                 volume,
                                                 () -> command.succeedWith(dataOf(result)))));
     }
@@ -129,37 +119,29 @@ final class IoCommands {
     }
 
     /** With FUA, the data that was read or zeroed is made durable before the command completes. */
-    private static void whenStable(
-            Command command, SubmissionEntry entry, VolumeInfo volume, Runnable then) {
-        if ((entry.dword12() & FORCE_UNIT_ACCESS) != 0 && volume.hasCache()) {
+    private static void whenStable(Command command, VolumeInfo volume, Runnable then) {
+        if (isForced(command) && volume.hasCache()) {
             command.submit(new IoRequest.Flush(volume.id()), _ -> then.run());
         } else {
             then.run();
         }
     }
 
-    private static void write(Command command, SubmissionEntry entry, VolumeInfo volume) {
-        if (!validateRange(command, volume, entry.firstBlock(), entry.blocks(), true)) {
-            return;
-        }
+    private static void write(Command command, VolumeInfo volume, long offset, int bytes) {
         command.receive(
-                entry.blocks() * volume.logicalBlockBytes(),
+                bytes,
                 () ->
                         command.submit(
                                 new IoRequest.Write(
-                                        volume.id(),
-                                        entry.firstBlock() * volume.logicalBlockBytes(),
-                                        command.received(),
-                                        (entry.dword12() & FORCE_UNIT_ACCESS) != 0),
+                                        volume.id(), offset, command.received(), isForced(command)),
                                 _ -> command.succeed()));
     }
 
-    private static void compare(Command command, SubmissionEntry entry, VolumeInfo volume) {
-        if (!validateRange(command, volume, entry.firstBlock(), entry.blocks(), true)) {
-            return;
-        }
-        int bytes = entry.blocks() * volume.logicalBlockBytes();
-        long offset = entry.firstBlock() * volume.logicalBlockBytes();
+    static boolean isForced(Command command) {
+        return (command.entry().dword12() & FORCE_UNIT_ACCESS) != 0;
+    }
+
+    private static void compare(Command command, VolumeInfo volume, long offset, int bytes) {
         command.receive(
                 bytes,
                 () ->
@@ -175,12 +157,7 @@ final class IoCommands {
     }
 
     /** Reads the range, which checks its checksums, and discards the data. */
-    private static void verify(Command command, SubmissionEntry entry, VolumeInfo volume) {
-        if (!validateRange(command, volume, entry.firstBlock(), entry.blocks(), false)) {
-            return;
-        }
-        long offset = entry.firstBlock() * volume.logicalBlockBytes();
-        int bytes = entry.blocks() * volume.logicalBlockBytes();
+    private static void verify(Command command, VolumeInfo volume, long offset, int bytes) {
         List<IoRequest> reads = new ArrayList<>();
         for (int at = 0; at < bytes; at += BYTES_MAX) {
             reads.add(
@@ -188,25 +165,14 @@ final class IoCommands {
         }
         command.reserve(
                 Math.min(BYTES_MAX, bytes),
-                () ->
-                        whenStable(
-                                command,
-                                entry,
-                                volume,
-                                () -> submitAll(command, reads.iterator())));
+                () -> whenStable(command, volume, () -> submitAll(command, reads.iterator())));
     }
 
-    private static void writeZeroes(Command command, SubmissionEntry entry, VolumeInfo volume) {
-        if (!validateRange(command, volume, entry.firstBlock(), entry.blocks(), false)) {
-            return;
-        }
+    private static void writeZeroes(Command command, VolumeInfo volume, long offset, int bytes) {
+        boolean deallocates = (command.entry().dword12() & DEALLOCATE) != 0;
         command.submit(
-                new IoRequest.Zero(
-                        volume.id(),
-                        entry.firstBlock() * volume.logicalBlockBytes(),
-                        (long) entry.blocks() * volume.logicalBlockBytes(),
-                        (entry.dword12() & DEALLOCATE) != 0),
-                _ -> whenStable(command, entry, volume, command::succeed));
+                new IoRequest.Zero(volume.id(), offset, bytes, deallocates),
+                _ -> whenStable(command, volume, command::succeed));
     }
 
     /** Attributes other than "deallocate" are hints and are ignored. */

@@ -8,6 +8,7 @@ import io.ashlar.nvme.command.NamespaceList;
 import io.ashlar.nvme.command.Status;
 import io.ashlar.nvme.command.SubmissionEntry;
 import io.ashlar.nvme.command.SupportedLogPages;
+import java.util.List;
 
 /** Get Log Page, base specification section 5.16. */
 final class LogPages {
@@ -30,6 +31,21 @@ final class LogPages {
 
     /** ANA log: groups without their namespaces. */
     private static final int GROUPS_ONLY = 1 << 8;
+
+    private static final List<Integer> OF_DISCOVERY =
+            List.of(SUPPORTED, ERRORS, FEATURE_EFFECTS, MANAGEMENT_EFFECTS, DISCOVERY);
+    private static final List<Integer> OF_IO =
+            List.of(
+                    SUPPORTED,
+                    ERRORS,
+                    HEALTH,
+                    FIRMWARE,
+                    CHANGED_NAMESPACES,
+                    EFFECTS,
+                    ANA,
+                    FEATURE_EFFECTS,
+                    MANAGEMENT_EFFECTS,
+                    RESERVATION);
 
     private LogPages() {}
 
@@ -76,31 +92,13 @@ final class LogPages {
 
     private static @org.jspecify.annotations.Nullable Payload log(
             Controller controller, int page, SubmissionEntry entry) {
-        if (controller.isDiscovery()) {
-            return switch (page) {
-                case SUPPORTED ->
-                        SupportedLogPages.encode(
-                                SUPPORTED, ERRORS, FEATURE_EFFECTS, MANAGEMENT_EFFECTS, DISCOVERY);
-                case FEATURE_EFFECTS -> controller.features().effectsLog();
-                case MANAGEMENT_EFFECTS -> Payload.zeros(MANAGEMENT_EFFECTS_BYTES);
-                case ERRORS -> Payload.zeros(ERROR_BYTES);
-                case DISCOVERY -> controller.discoveryLog().encode();
-                default -> null;
-            };
+        List<Integer> pages = controller.isDiscovery() ? OF_DISCOVERY : OF_IO;
+        if (!pages.contains(page)) {
+            return null;
         }
         return switch (page) {
-            case SUPPORTED ->
-                    SupportedLogPages.encode(
-                            SUPPORTED,
-                            ERRORS,
-                            HEALTH,
-                            FIRMWARE,
-                            CHANGED_NAMESPACES,
-                            EFFECTS,
-                            ANA,
-                            FEATURE_EFFECTS,
-                            MANAGEMENT_EFFECTS,
-                            RESERVATION);
+            case SUPPORTED -> SupportedLogPages.encode(pages);
+            case DISCOVERY -> controller.discoveryLog().encode();
             // always empty: no status sets the More bit
             case ERRORS -> Payload.zeros(ERROR_BYTES);
             case HEALTH ->

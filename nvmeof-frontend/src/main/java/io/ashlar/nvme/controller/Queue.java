@@ -3,6 +3,7 @@ package io.ashlar.nvme.controller;
 import io.ashlar.common.data.ArrivalSums;
 import io.ashlar.common.data.Payload;
 import io.ashlar.nvme.command.CompletionEntry;
+import io.ashlar.nvme.command.ConnectRequest;
 import io.ashlar.nvme.command.Status;
 import io.ashlar.nvme.command.SubmissionEntry;
 import io.ashlar.volume.HostConnection;
@@ -38,23 +39,22 @@ final class Queue {
     private final List<Runnable> awaitingFence = new ArrayList<>(0);
 
     /**
-     * @param entries commands that the host may have in it
+     * @param request its Connect
      * @param drop ends its connection, with the reason
      * @param io null for the admin queue
      */
     Queue(
             Controller controller,
             QueueSlot slot,
-            int entries,
-            boolean hasFlowControl,
+            ConnectRequest request,
             Transport transport,
             Credit credit,
             Consumer<String> drop,
             @Nullable Io io) {
         this.controller = controller;
         this.slot = slot;
-        this.entries = entries;
-        this.hasFlowControl = hasFlowControl;
+        this.entries = request.queueEntries();
+        this.hasFlowControl = request.hasFlowControl();
         this.transport = transport;
         this.credit = credit;
         this.backlog = new Backlog(slot.shard());

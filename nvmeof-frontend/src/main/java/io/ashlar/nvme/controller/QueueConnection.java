@@ -56,6 +56,10 @@ public final class QueueConnection {
         CLOSED
     }
 
+    /** A Connect command whose host may connect. */
+    private record Connect(
+            SubmissionEntry entry, ConnectRequest request, boolean mustAuthenticate) {}
+
     private final TargetContext target;
     private final String peer;
     private final boolean isForDiscovery;
@@ -288,9 +292,9 @@ public final class QueueConnection {
                     host,
                     "has a CHAP secret and no NVMe key; set one with 'ashlar host dhchap'");
         } else if (request.queueId() == 0) {
-            connectAdminQueue(entry, request, keys.host().isPresent());
+            connectAdminQueue(new Connect(entry, request, keys.host().isPresent()));
         } else {
-            connectIoQueue(entry, request, keys.host().isPresent());
+            connectIoQueue(new Connect(entry, request, keys.host().isPresent()));
         }
     }
 
@@ -314,8 +318,9 @@ public final class QueueConnection {
         refuse(entry, Status.CONNECT_INVALID_PARAMETERS, IN_DATA | offset, reason);
     }
 
-    private void connectAdminQueue(
-            SubmissionEntry entry, ConnectRequest request, boolean mustAuthenticate) {
+    private void connectAdminQueue(Connect connect) {
+        SubmissionEntry entry = connect.entry;
+        ConnectRequest request = connect.request;
         OptionalInt range = target.volumes().controllerRange();
         boolean isDiscovery = request.subsystem().equals(TargetContext.DISCOVERY);
         if (!isDiscovery && (isForDiscovery || !request.subsystem().equals(target.subsystem()))) {
@@ -340,15 +345,8 @@ public final class QueueConnection {
             }
             controller.begin(id, null);
             Runnable establish =
-                    () ->
-                            establish(
-                                    controller,
-                                    controller.add(0, shard),
-                                    entry,
-                                    request,
-                                    mustAuthenticate,
-                                    null);
-            if (isDiscovery || mustAuthenticate) {
+                    () -> establish(controller, controller.add(0, shard), connect, null);
+            if (isDiscovery || connect.mustAuthenticate) {
                 establish.run();
             } else {
                 associate(controller, establish);
@@ -390,31 +388,22 @@ public final class QueueConnection {
         }
     }
 
-    private void connectIoQueue(
-            SubmissionEntry entry, ConnectRequest request, boolean mustAuthenticate) {
-        Controller controller = target.controllers().find(request.controllerId());
+    private void connectIoQueue(Connect connect) {
+        int id = connect.request.controllerId();
+        Controller controller = target.controllers().find(id);
         if (controller == null || controller.target().transport() != target.transport()) {
             refuseData(
-                    entry,
-                    ConnectRequest.CONTROLLER_ID,
-                    "no controller " + request.controllerId() + " here");
+                    connect.entry, ConnectRequest.CONTROLLER_ID, "no controller " + id + " here");
             return;
         }
         moveTo(State.CONNECTING);
-        controller
-                .shard()
-                .runOrExecute(() -> {
-                    Runnable outcome = requestSlot(controller, entry, request, mustAuthenticate);
-                    shard.runOrExecute(outcome);
-                });
+        controller.shard().runOrExecute(() -> shard.runOrExecute(requestSlot(controller, connect)));
     }
 
     /** Runs on the controller's shard, and returns what this connection's shard does next. */
-    private Runnable requestSlot(
-            Controller controller,
-            SubmissionEntry entry,
-            ConnectRequest request,
-            boolean mustAuthenticate) {
+    private Runnable requestSlot(Controller controller, Connect connect) {
+        SubmissionEntry entry = connect.entry;
+        ConnectRequest request = connect.request;
         if (!controller.isOf(request) || controller.isDiscovery()) {
             return () ->
                     refuseData(
@@ -438,13 +427,7 @@ public final class QueueConnection {
         HostConnections connections = controller.association().on(shard);
         return () -> {
             if (state == State.CONNECTING) {
-                establish(
-                        controller,
-                        slot,
-                        entry,
-                        request,
-                        mustAuthenticate,
-                        open(controller, connections));
+                establish(controller, slot, connect, open(controller, connections));
             } else {
                 controller.remove(slot); // closed in the meantime
             }
@@ -465,40 +448,29 @@ public final class QueueConnection {
     }
 
     private void establish(
-            Controller controller,
-            QueueSlot slot,
-            SubmissionEntry entry,
-            ConnectRequest request,
-            boolean mustAuthenticate,
-            Queue.@Nullable Io io) {
+            Controller controller, QueueSlot slot, Connect connect, Queue.@Nullable Io io) {
         moveTo(State.CONNECTED);
         ticks = 0;
-        Queue made =
-                new Queue(
-                        controller,
-                        slot,
-                        request.queueEntries(),
-                        request.hasFlowControl(),
+        var credit =
+                new Credit(
+                        target.limits().inFlightBytesMax(),
+                        target.budget().share(),
                         transport,
-                        new Credit(
-                                target.limits().inFlightBytesMax(),
-                                target.budget().share(),
-                                transport,
-                                shard),
-                        this::drop,
-                        io);
+                        shard);
+        Queue made =
+                new Queue(controller, slot, connect.request, transport, credit, this::drop, io);
         queue = made;
         authentication =
                 new Authentication(
                         target,
-                        request,
-                        mustAuthenticate,
+                        connect.request,
+                        connect.mustAuthenticate,
                         made.isAdmin() ? then -> associate(controller, then) : Runnable::run);
         slot.fill(made);
         made.complete(
-                entry,
+                connect.entry,
                 Status.SUCCESS,
-                controller.id() | (mustAuthenticate ? AUTHENTICATION_REQUIRED : 0));
+                controller.id() | (connect.mustAuthenticate ? AUTHENTICATION_REQUIRED : 0));
     }
 
     // ---- termination
