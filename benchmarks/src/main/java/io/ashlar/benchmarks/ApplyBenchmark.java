@@ -117,25 +117,13 @@ public final class ApplyBenchmark {
             String host = "iqn.h" + (i < own ? i % OWN_HOSTS : OWN_HOSTS + i % (HOSTS - OWN_HOSTS));
             volumes.put(
                     id,
-                    new VolumeRecord(
-                            id,
-                            name,
-                            model.pool(),
-                            model.bytes(),
-                            model.chunkBytes(),
-                            512,
-                            0,
-                            layers,
-                            new UUID(2, i),
-                            OWNER,
-                            1,
-                            1,
-                            null,
-                            false,
-                            -1,
-                            model.reservations(),
-                            model.traits(),
-                            model.key()));
+                    model.with()
+                            .id(id)
+                            .name(name)
+                            .layers(layers)
+                            .identity(new UUID(2, i))
+                            .ownerIndex(1)
+                            .build());
             limits.put(id, LIMITS);
             SortedMap<Integer, Mapping> ofHost =
                     mappings.computeIfAbsent(host, _ -> new TreeMap<>());
@@ -149,35 +137,13 @@ public final class ApplyBenchmark {
                                     new MappingBook.Entry(lun, EXCLUSIVE))));
         }
         state =
-                new ControlState(
-                        state.index(),
-                        state.clusterId(),
-                        count + 1,
-                        state.nextPoolId(),
-                        state.nodes(),
-                        state.pools(),
-                        state.placementGroups(),
-                        volumes,
-                        state.hosts(),
-                        state.nqns(),
-                        mappings,
-                        state.hostGroups(),
-                        new QosSettings(state.qos().pools(), limits),
-                        state.schedules(),
-                        state.settings(),
-                        state.jobs(),
-                        state.administration(),
-                        state.versions(),
-                        state.recovery(),
-                        state.imports(),
-                        state.access(),
-                        state.mappingBook().withModes(modes),
-                        state.projects(),
-                        state.backups(),
-                        state.mirrors(),
-                        state.sites(),
-                        state.locks(),
-                        state.history());
+                state.with()
+                        .nextVolumeId(count + 1)
+                        .volumes(volumes)
+                        .mappings(mappings)
+                        .qos(new QosSettings(state.qos().pools(), limits))
+                        .mappingBook(state.mappingBook().withModes(modes))
+                        .build();
     }
 
     public static void main(String[] arguments) {

@@ -1,20 +1,19 @@
 package io.ashlar.benchmarks;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.ashlar.benchmarks.tools.Devices;
 import io.ashlar.benchmarks.tools.GroupLogs;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.ReadResult;
 import io.ashlar.chunkstore.WriteResult;
-import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.Check;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.Clock;
 import io.ashlar.common.FormatVersion;
-import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Shard;
@@ -28,7 +27,6 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -68,19 +66,16 @@ public final class CommitBenchmark {
         Path path = Path.of(arguments[0]).resolve("device");
         int dataBlocks = Integer.parseInt(arguments[1]) * 256;
         FormatVersion active = FormatVersion.numbered(Integer.parseInt(arguments[2]));
-        DeviceConfig config =
-                DeviceConfig.of(path, new UUID(1, 1), new NodeId(1), new BootTimeClock())
-                        .withNativeDirectory(path.resolveSibling("native"));
-        RocksChunkDevice.format(config, RandomSource.system());
+        DeviceConfig config = Devices.config(path);
         DefaultEventLoop loop = new DefaultEventLoop();
         Check.haltOnViolation();
-        try (ChunkDevice device = RocksChunkDevice.open(config, _ -> false, () -> active)) {
+        try (ChunkDevice device = Devices.create(config, active)) {
             Shard shard = new EventLoopShard(loop, EventLoopShard::haltOnBug);
             new CommitBenchmark(path.resolve("blocks"), dataBlocks, device, shard).run();
         } finally {
             loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
         }
-        QueueBenchmark.deleteTree(path);
+        Devices.delete(path);
     }
 
     private void run() throws IOException, InterruptedException {
@@ -95,30 +90,16 @@ public final class CommitBenchmark {
         System.out.printf(
                 "payload file per byte of data: %.2f%n",
                 (double) Files.size(payloadFile) / dataBlocks / Sizes.BLOCK_BYTES);
-        evictPageCache();
+        Devices.evict(payloadFile);
         new Load(false, 1, 32, dataBlocks).run();
-        evictPageCache();
+        Devices.evict(payloadFile);
         measure("read 4 KiB, 32, not cached", new Load(false, 1, 32, dataBlocks));
         new Load(false, 1, 1, 30_000).run();
         measure("read 4 KiB, 1, cached", new Load(false, 1, 1, 30_000));
         for (int pass = 1; pass <= 4; pass++) {
-            evictPageCache();
+            Devices.evict(payloadFile);
             measure("read 256 KiB, 8, pass " + pass, new Load(false, LARGE_BLOCKS, 8, largeSlots));
         }
-    }
-
-    private void evictPageCache() throws IOException, InterruptedException {
-        Process dd =
-                new ProcessBuilder(
-                                "dd",
-                                "of=" + payloadFile,
-                                "oflag=nocache",
-                                "conv=notrunc,fdatasync",
-                                "count=0",
-                                "status=none")
-                        .inheritIO()
-                        .start();
-        Check.invariant(dd.waitFor() == 0, "dd failed");
     }
 
     private void measure(String name, Load load) throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks;
 
+import io.ashlar.benchmarks.tools.Devices;
 import io.ashlar.chunkstore.BlockCipher;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ChunkDevice;
@@ -8,13 +9,11 @@ import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.chunkstore.ReadResult;
 import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.chunkstore.WriteResult;
-import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.Check;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.Clock;
-import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Sizes;
@@ -24,7 +23,6 @@ import io.ashlar.common.crypt.Secret;
 import io.ashlar.common.data.Payload;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -53,11 +51,8 @@ public final class EncryptionBenchmark {
         Path directory = Path.of(arguments[0]);
         long nanos = Integer.parseInt(arguments[1]) * 1_000_000_000L;
         BlockCipher cipher = BlockCipher.of(Secret.of(new byte[AesXts.KEY_BYTES]));
-        DeviceConfig config =
-                DeviceConfig.of(directory.resolve("device"), new UUID(1, 1), new NodeId(1), CLOCK)
-                        .withNativeDirectory(directory.resolve("native"));
-        RocksChunkDevice.format(config, RandomSource.system());
-        try (ChunkDevice device = RocksChunkDevice.open(config, _ -> false)) {
+        DeviceConfig config = Devices.config(directory.resolve("device"));
+        try (ChunkDevice device = Devices.create(config)) {
             var benchmark = new EncryptionBenchmark(device);
             System.out.printf("%-12s %10s %10s %7s%n", "", "plain/s", "encrypted/s", "ratio");
             for (int blocks : new int[] {1, 64}) {

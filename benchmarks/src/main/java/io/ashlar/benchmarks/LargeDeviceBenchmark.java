@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks;
 
+import io.ashlar.benchmarks.tools.Devices;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.StoreOp;
@@ -8,7 +9,6 @@ import io.ashlar.chunkstore.journal.FragmentedAllocator;
 import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.Clock;
-import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +57,7 @@ final class LargeDeviceBenchmark implements Callable<Integer> {
     private int allocatorTib = 8;
 
     @Option(names = "--directory", description = "On the disk; default: ${DEFAULT-VALUE}.")
-    private Path directory = Path.of(System.getProperty("ashlar.home", "."), "benchmarks/target");
+    private Path directory = Devices.DIRECTORY;
 
     private final Clock clock = new BootTimeClock();
 
@@ -70,15 +69,13 @@ final class LargeDeviceBenchmark implements Callable<Integer> {
     public Integer call() throws Exception {
         Files.createDirectories(directory);
         Path path = directory.resolve("large-device");
-        DeviceConfig config =
-                DeviceConfig.of(path, new UUID(1, 1), new NodeId(1), clock)
-                        .withNativeDirectory(directory.resolve("native"));
+        DeviceConfig config = Devices.config(path);
         for (int gib : sizes) {
-            QueueBenchmark.deleteTree(path);
+            Devices.delete(path);
             try {
                 measureDevice(config, gib);
             } finally {
-                QueueBenchmark.deleteTree(path);
+                Devices.delete(path);
             }
         }
         measureAllocator();

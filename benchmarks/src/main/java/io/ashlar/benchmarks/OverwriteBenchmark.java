@@ -1,21 +1,18 @@
 package io.ashlar.benchmarks;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.ashlar.benchmarks.tools.Devices;
+import io.ashlar.benchmarks.tools.DiskBytes;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceConfig;
-import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BootTimeClock;
-import io.ashlar.common.Check;
 import io.ashlar.common.Clock;
-import io.ashlar.common.NodeId;
-import io.ashlar.common.RandomSource;
 import io.ashlar.common.Sizes;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -50,7 +47,7 @@ final class OverwriteBenchmark implements Callable<Integer> {
     private int depth = 32;
 
     @Option(names = "--directory", description = "On the disk; default: ${DEFAULT-VALUE}.")
-    private Path directory = Path.of(System.getProperty("ashlar.home", "."), "benchmarks/target");
+    private Path directory = Devices.DIRECTORY;
 
     private final Clock clock = new BootTimeClock();
     private final OperatingSystemMXBean system =
@@ -64,17 +61,15 @@ final class OverwriteBenchmark implements Callable<Integer> {
     public Integer call() throws Exception {
         Files.createDirectories(directory);
         Path path = directory.resolve("overwrites-device");
-        QueueBenchmark.deleteTree(path);
+        Devices.delete(path);
         DeviceConfig config =
-                DeviceConfig.of(path, new UUID(1, 1), new NodeId(1), clock)
-                        .withNativeDirectory(directory.resolve("native"))
+                Devices.config(path)
                         .withCapacityBytes((long) gibibytes << 30)
                         .withReserveBytes(256L << 20);
-        RocksChunkDevice.format(config, RandomSource.system());
-        try (ChunkDevice device = RocksChunkDevice.open(config, _ -> false)) {
+        try (ChunkDevice device = Devices.create(config)) {
             run(device, path.resolve("blocks"));
         } finally {
-            QueueBenchmark.deleteTree(path);
+            Devices.delete(path);
         }
         return 0;
     }
@@ -92,14 +87,17 @@ final class OverwriteBenchmark implements Callable<Integer> {
                 clock.nanos() + 10_000_000_000L); // warms up the JIT, and fragments the device
         load.latencies().clear();
 
-        DiskBytes disk = new DiskBytes(directory);
-        long written = disk.written();
+        DiskBytes before = DiskBytes.of(directory);
+        if (before.equals(DiskBytes.UNKNOWN)) {
+            throw new IOException(directory + " is not on a disk with I/O statistics");
+        }
         long cpu = system.getProcessCpuTime();
         long begun = clock.nanos();
         long operations = load.run(Long.MAX_VALUE, begun + seconds * 1_000_000_000L);
         double took = (clock.nanos() - begun) / 1e9;
         double cpuMicros = (system.getProcessCpuTime() - cpu) / 1e3 / operations;
-        double diskBytes = (double) (disk.written() - written) / operations / Sizes.BLOCK_BYTES;
+        long written = DiskBytes.of(directory).since(before).written();
+        double diskBytes = (double) written / operations / Sizes.BLOCK_BYTES;
 
         Latencies latencies = load.latencies();
         double median = latencies.micros(0.5);
@@ -130,9 +128,7 @@ final class OverwriteBenchmark implements Callable<Integer> {
     }
 
     private void measure(String name, DeviceLoad load, int count, Path file) throws Exception {
-        List<String> evict =
-                List.of("dd", "of=" + file, "oflag=nocache", "conv=notrunc,fdatasync", "count=0");
-        Check.invariant(new ProcessBuilder(evict).start().waitFor() == 0, "%s failed", evict);
+        Devices.evict(file);
         long cpu = system.getProcessCpuTime();
         long begun = clock.nanos();
         long operations = load.run(count, Long.MAX_VALUE);

@@ -1,21 +1,15 @@
 package io.ashlar.benchmarks;
 
 import io.ashlar.benchmarks.HddModel.Load;
+import io.ashlar.benchmarks.tools.Devices;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.QueuePolicy;
-import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.Clock;
-import io.ashlar.common.NodeId;
-import io.ashlar.common.RandomSource;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.UUID;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,7 +30,7 @@ final class QueueBenchmark implements Runnable {
     private int seconds = 4;
 
     @Option(names = "--directory", description = "On the disk; default: ${DEFAULT-VALUE}.")
-    private Path directory = Path.of(System.getProperty("ashlar.home", "."), "benchmarks/target");
+    private Path directory = Devices.DIRECTORY;
 
     private final Clock clock = new BootTimeClock();
 
@@ -105,13 +99,9 @@ final class QueueBenchmark implements Runnable {
 
     private void runDevice(QueuePolicy policy) throws Exception {
         Path path = directory.resolve("queue-device");
-        deleteTree(path);
-        DeviceConfig config =
-                DeviceConfig.of(path, new UUID(1, 1), new NodeId(1), clock)
-                        .withNativeDirectory(directory.resolve("native"))
-                        .withQueue(policy);
-        RocksChunkDevice.format(config, RandomSource.system());
-        try (ChunkDevice device = RocksChunkDevice.open(config, _ -> false)) {
+        Devices.delete(path);
+        DeviceConfig config = Devices.config(path).withQueue(policy);
+        try (ChunkDevice device = Devices.create(config)) {
             var groups = new DeviceLoad.Groups();
             int blocks = 1 << 16;
             for (long volume = 1; volume <= 2; volume++) {
@@ -135,7 +125,7 @@ final class QueueBenchmark implements Runnable {
                     policy,
                     List.of(kind(1, blocks, 1, false, 16), kind(2, blocks, 1, true, 16)));
         } finally {
-            deleteTree(path);
+            Devices.delete(path);
         }
     }
 
@@ -180,16 +170,6 @@ final class QueueBenchmark implements Runnable {
             load.run(Long.MAX_VALUE, end);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    static void deleteTree(Path path) throws java.io.IOException {
-        if (Files.exists(path)) {
-            try (Stream<Path> paths = Files.walk(path)) {
-                for (Path each : paths.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(each);
-                }
-            }
         }
     }
 }

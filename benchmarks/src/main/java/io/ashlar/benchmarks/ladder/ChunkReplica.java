@@ -2,27 +2,23 @@ package io.ashlar.benchmarks.ladder;
 
 import static io.ashlar.common.Sizes.BLOCK_BYTES;
 
+import io.ashlar.benchmarks.tools.Devices;
 import io.ashlar.benchmarks.tools.GroupLogs;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.ReadResult;
 import io.ashlar.chunkstore.WriteResult;
-import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BlockRange;
-import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.Check;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.FormatVersion;
-import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
-import io.ashlar.common.RandomSource;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
 import io.netty.buffer.ByteBuf;
 import java.nio.file.Path;
-import java.util.UUID;
 import java.util.function.Consumer;
 
 /** Ashlar's own chunk store, with a log entry and a commit point for each write. */
@@ -34,11 +30,8 @@ final class ChunkReplica implements Replica {
     private final Shard loop;
 
     ChunkReplica(Path directory, Shard loop) {
-        DeviceConfig config =
-                DeviceConfig.of(directory, new UUID(1, 1), new NodeId(1), new BootTimeClock())
-                        .withNativeDirectory(directory.resolveSibling("native"));
-        RocksChunkDevice.format(config, RandomSource.system());
-        this.device = RocksChunkDevice.open(config, _ -> false, () -> FormatVersion.NEWEST);
+        DeviceConfig config = Devices.config(directory);
+        this.device = Devices.create(config, FormatVersion.NEWEST);
         this.loop = loop;
     }
 

@@ -15,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,15 +74,12 @@ final class AshlarCluster {
      * @param security the value of that key in the nodes' configuration; empty for an open cluster
      */
     AshlarCluster(Workplace place, int volumeMebibytes, int slot, String security) {
-        this(place, place.home(), volumeMebibytes, slot, security);
-    }
-
-    /** Starts a cluster from another source tree, which must be built. */
-    AshlarCluster(Workplace place, Path build, int volumeMebibytes, int slot, String security) {
-        this(place, build, volumeMebibytes, slot, security, List.of());
+        this(place, place.home(), volumeMebibytes, slot, security, List.of());
     }
 
     /**
+     * Starts a cluster from any source tree, which must be built.
+     *
      * @param options more options of {@code ashlar dev}. With fewer than three nodes, only {@link
      *     #request}, {@link #create} and the LUNs of volumes may be used.
      */
@@ -101,26 +97,16 @@ final class AshlarCluster {
         this.program = build.resolve("bin/ashlar").toString();
         this.directory = place.directory().resolve("ashlar" + slot);
         place.atEnd(this::stop);
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                program,
-                                "dev",
-                                "--detach",
-                                "--dir",
-                                directory.toString(),
-                                "--address",
-                                network + 1,
-                                "--port-offset",
-                                Integer.toString(PORT_OFFSET),
-                                "--volume-size",
-                                volumeMebibytes + "MiB"));
-        command.addAll(options);
         if (!security.isEmpty()) {
             configure(security);
-            command.add("--secure");
         }
-        place.run(START_LIMIT, command);
+        place.run(
+                START_LIMIT,
+                List.of(program, "dev", "--detach", "--dir", directory),
+                List.of("--address", network + 1, "--port-offset", PORT_OFFSET),
+                List.of("--volume-size", volumeMebibytes + "MiB"),
+                options,
+                security.isEmpty() ? List.of() : "--secure");
         this.login =
                 security.isEmpty()
                         ? Optional.empty()
@@ -153,7 +139,7 @@ final class AshlarCluster {
 
     void stop() {
         if (Files.isDirectory(directory)) {
-            place.run(STOP_LIMIT, List.of(program, "dev", "stop", "--dir", directory.toString()));
+            place.run(STOP_LIMIT, program, "dev", "stop", "--dir", directory);
         }
     }
 
@@ -171,7 +157,7 @@ final class AshlarCluster {
 
             @Override
             public Lun lun() {
-                JsonNode volume = request("GET", "/v1/volumes/" + name, Map.of());
+                JsonNode volume = get("/v1/volumes/" + name);
                 String owner = network + volume.path("owner").asInt();
                 return protocol == Lun.Protocol.NVME
                         ? new Lun(
@@ -208,27 +194,26 @@ final class AshlarCluster {
 
     /** Drops the nodes' files from the page cache, and no others. */
     void evictPageCache() {
-        place.run(STOP_LIMIT, List.of("sync", "-f", directory.toString()));
+        place.run(STOP_LIMIT, "sync", "-f", directory);
         // A node may delete a file meanwhile.
         String evict =
                 "for file; do dd if=\"$file\" iflag=nocache count=0 status=none || [ ! -e \"$file\" ] || exit; done";
         place.run(
                 STOP_LIMIT,
-                List.of(
-                        "find",
-                        directory.toString(),
-                        "-ignore_readdir_race",
-                        "-type",
-                        "f",
-                        "-size",
-                        "+1M",
-                        "-exec",
-                        "sh",
-                        "-c",
-                        evict,
-                        "sh",
-                        "{}",
-                        "+"));
+                "find",
+                directory,
+                "-ignore_readdir_race",
+                "-type",
+                "f",
+                "-size",
+                "+1M",
+                "-exec",
+                "sh",
+                "-c",
+                evict,
+                "sh",
+                "{}",
+                "+");
     }
 
     /**
@@ -279,7 +264,7 @@ final class AshlarCluster {
         await(
                 "the node is out of its groups",
                 () ->
-                        request("GET", "/v1/placement-groups", Map.of())
+                        get("/v1/placement-groups")
                                 .valueStream()
                                 .flatMap(group -> group.path("members").valueStream())
                                 .noneMatch(member -> member.asInt() == nodes));
@@ -326,23 +311,15 @@ final class AshlarCluster {
 
     /** Empties a data directory, and confirms as an operator does that it is a new disk. */
     private void replaceDisk(Path data, String device) {
-        place.run(STOP_LIMIT, List.of("find", data.toString(), "-mindepth", "1", "-delete"));
-        place.run(STOP_LIMIT, List.of("touch", data.resolve("replaces-" + device).toString()));
+        place.run(STOP_LIMIT, "find", data, "-mindepth", "1", "-delete");
+        place.run(STOP_LIMIT, "touch", data.resolve("replaces-" + device));
     }
 
-    private List<String> onLastNode(String verb) {
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                program,
-                                "dev",
-                                verb,
-                                Integer.toString(nodes),
-                                "--dir",
-                                directory.toString()));
-        command.addAll(options); // a node's heap is chosen at each start
-        command.removeIf(option -> option.startsWith("--nodes="));
-        return command;
+    private List<Object> onLastNode(String verb) {
+        // a node's heap is chosen at each start
+        List<String> ofNode =
+                options.stream().filter(option -> !option.startsWith("--nodes=")).toList();
+        return List.of(program, "dev", verb, nodes, "--dir", directory, ofNode);
     }
 
     void await(String what, BooleanSupplier condition) {
@@ -350,7 +327,7 @@ final class AshlarCluster {
     }
 
     private JsonNode status() {
-        return request("GET", "/v1/status", Map.of());
+        return get("/v1/status");
     }
 
     private JsonNode groups() {
@@ -393,6 +370,10 @@ final class AshlarCluster {
                                     .orElseThrow(() -> new BenchmarkException("no metric " + name));
         }
         return sum;
+    }
+
+    JsonNode get(String path) {
+        return request("GET", path, Map.of());
     }
 
     JsonNode request(String method, String path, Map<String, Object> body) {

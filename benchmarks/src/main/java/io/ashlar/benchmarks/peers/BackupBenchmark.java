@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -66,12 +65,11 @@ final class BackupBenchmark implements Runnable {
                 Process server =
                         place.start(
                                 "s3",
-                                List.of(
-                                        "env",
-                                        "AWS_SECRET_ACCESS_KEY=" + SECRET,
-                                        SourceTree.HOME + "/bin/s3-server",
-                                        data.toString(),
-                                        Integer.toString(S3_PORT)));
+                                "env",
+                                "AWS_SECRET_ACCESS_KEY=" + SECRET,
+                                SourceTree.HOME + "/bin/s3-server",
+                                data,
+                                S3_PORT);
                 var cluster = new AshlarCluster(place, measured, 1, 0, "", options);
                 var run =
                         new Run(
@@ -79,7 +77,8 @@ final class BackupBenchmark implements Runnable {
                                 cluster,
                                 IntStream.rangeClosed(1, nodes).mapToObj(cluster::pid).toList(),
                                 server.pid(),
-                                isFullOnly);
+                                isFullOnly,
+                                new ArrayList<>());
                 Workplace.await(
                         "the S3 server is ready",
                         LIMIT,
@@ -95,13 +94,15 @@ final class BackupBenchmark implements Runnable {
 
     /**
      * @param pids of the nodes
+     * @param rows the results of the last measurement
      */
     private record Run(
             Workplace place,
             AshlarCluster cluster,
             List<Long> pids,
             long serverPid,
-            boolean isFullOnly) {
+            boolean isFullOnly,
+            List<String> rows) {
         void addRepository() {
             String key = "ashlar-backup-key-1:" + "0".repeat(64);
             cluster.request(
@@ -122,28 +123,14 @@ final class BackupBenchmark implements Runnable {
 
         List<String> measure(String name, int mebibytes) {
             String policy = "/v1/backup-policies/" + name;
-            List<String> rows = new ArrayList<>();
+            rows.clear();
             cluster.create(name, mebibytes, Map.of());
             Store volume = cluster.volume(name);
-            rows.add(fill(volume, mebibytes));
+            fill(volume, mebibytes);
             cluster.evictPageCache();
-            rows.add(
-                    row(
-                            "full backup",
-                            mebibytes,
-                            () -> {
-                                cluster.request(
-                                        "PUT",
-                                        policy,
-                                        Map.of(
-                                                "repository",
-                                                "s3",
-                                                "volumes",
-                                                List.of(name),
-                                                "everySeconds",
-                                                0));
-                                awaitIdle(policy);
-                            }));
+            Map<String, Object> settings =
+                    Map.of("repository", "s3", "volumes", List.of(name), "everySeconds", 0);
+            row("full backup", mebibytes, () -> run("PUT", policy, "", settings));
             if (isFullOnly) {
                 return rows;
             }
@@ -155,7 +142,7 @@ final class BackupBenchmark implements Runnable {
                     "-f",
                     "raw",
                     "-c",
-                    Integer.toString(CHANGES),
+                    CHANGES,
                     "-d",
                     "8",
                     "-s",
@@ -163,22 +150,9 @@ final class BackupBenchmark implements Runnable {
                     "-S",
                     (mebibytes * 1024 / CHANGES) + "k",
                     volume.lun().url());
-            rows.add(
-                    row(
-                            "incremental, " + CHANGES + " scattered blocks",
-                            0,
-                            () -> {
-                                cluster.request("POST", policy + "/run", Map.of());
-                                awaitIdle(policy);
-                            }));
-            rows.add(
-                    row(
-                            "verification",
-                            mebibytes,
-                            () -> {
-                                cluster.request("POST", policy + "/verify", Map.of());
-                                awaitIdle(policy);
-                            }));
+            String incremental = "incremental, " + CHANGES + " scattered blocks";
+            row(incremental, 0, () -> run("POST", policy, "/run", Map.of()));
+            row("verification", mebibytes, () -> run("POST", policy, "/verify", Map.of()));
 
             cluster.request("DELETE", policy, Map.of());
             Workplace.await(
@@ -188,14 +162,14 @@ final class BackupBenchmark implements Runnable {
                     () -> "");
             cluster.request("DELETE", "/v1/volumes/" + name + "?now=true", Map.of());
             Workplace.sleep(Duration.ofSeconds(10));
-            rows.addAll(restore(name, mebibytes, volume));
+            row("restore, until it is complete", mebibytes, () -> restore(name, mebibytes, volume));
             return rows;
         }
 
-        private String fill(Store volume, int mebibytes) {
+        private void fill(Store volume, int mebibytes) {
             String image = place.directory().resolve("image").toString();
             String generate = "openssl enc -aes-128-ctr -K 0 -iv 0 < /dev/zero | head -c $1M > $0";
-            place.run(LIMIT, List.of("sh", "-c", generate, image, Integer.toString(mebibytes)));
+            place.run(LIMIT, "sh", "-c", generate, image, mebibytes);
             Runnable write =
                     () ->
                             qemuImg(
@@ -208,62 +182,38 @@ final class BackupBenchmark implements Runnable {
                                     "raw",
                                     image,
                                     volume.lun().url());
-            String row = row("write from a host (qemu-img)", mebibytes, write);
-            place.run(LIMIT, List.of("rm", image));
-            return row;
+            row("write from a host (qemu-img)", mebibytes, write);
+            place.run(LIMIT, "rm", image);
         }
 
-        private List<String> restore(String name, int mebibytes, Store volume) {
-            List<String> rows = new ArrayList<>();
-            rows.add(
-                    row(
-                            "restore, until it is complete",
-                            mebibytes,
-                            () -> {
-                                rows.add(
-                                        row(
-                                                "restore, until the first read",
-                                                0,
-                                                () -> {
-                                                    cluster.request(
-                                                            "POST",
-                                                            "/v1/restores",
-                                                            Map.of(
-                                                                    "repository",
-                                                                    "s3",
-                                                                    "backup",
-                                                                    name));
-                                                    cluster.request(
-                                                            "PUT",
-                                                            "/v1/volumes/" + name + "/any-host",
-                                                            Map.of());
-                                                    place.run(
-                                                            LIMIT,
-                                                            List.of(
-                                                                    "qemu-io",
-                                                                    "-r",
-                                                                    "-f",
-                                                                    "raw",
-                                                                    "-c",
-                                                                    "read -P 7 "
-                                                                            + mebibytes / 2
-                                                                            + "M 4k",
-                                                                    volume.lun().url()));
-                                                }));
-                                Workplace.await(
-                                        "the volume is filled",
-                                        LIMIT,
-                                        () -> poll("/v1/restores").isEmpty(),
-                                        () -> "");
-                            }));
-            return rows;
+        private void restore(String name, int mebibytes, Store volume) {
+            row(
+                    "restore, until the first read",
+                    0,
+                    () -> {
+                        cluster.request(
+                                "POST", "/v1/restores", Map.of("repository", "s3", "backup", name));
+                        cluster.request("PUT", "/v1/volumes/" + name + "/any-host", Map.of());
+                        String read = "read -P 7 " + mebibytes / 2 + "M 4k";
+                        place.run(
+                                LIMIT,
+                                "qemu-io",
+                                "-r",
+                                "-f",
+                                "raw",
+                                "-c",
+                                read,
+                                volume.lun().url());
+                    });
+            Workplace.await(
+                    "the volume is filled", LIMIT, () -> poll("/v1/restores").isEmpty(), () -> "");
         }
 
         /** Reports and outlasts a Raft election, which an overloaded machine can cause. */
         private JsonNode poll(String path) {
             for (int attempt = 1; ; attempt++) {
                 try {
-                    return cluster.request("GET", path, Map.of());
+                    return cluster.get(path);
                 } catch (BenchmarkException e) {
                     if (attempt == POLL_ATTEMPTS
                             || !String.valueOf(e.getMessage()).contains("out_of_touch")) {
@@ -275,11 +225,13 @@ final class BackupBenchmark implements Runnable {
             }
         }
 
-        private void qemuImg(String... arguments) {
-            place.run(LIMIT, Stream.concat(Stream.of("qemu-img"), Stream.of(arguments)).toList());
+        private void qemuImg(Object... arguments) {
+            place.run(LIMIT, "qemu-img", arguments);
         }
 
-        private void awaitIdle(String path) {
+        /** Sends a request about a policy, and waits until that is idle. */
+        private void run(String method, String path, String action, Map<String, Object> body) {
+            cluster.request(method, path + action, body);
             Workplace.await(
                     "the policy is idle",
                     LIMIT,
@@ -305,7 +257,7 @@ final class BackupBenchmark implements Runnable {
         }
 
         /** Times the work, and reports the highest resident set of any node since it began. */
-        private String row(String what, int mebibytes, Runnable work) {
+        private void row(String what, int mebibytes, Runnable work) {
             List<Path> nodes = pids.stream().map(pid -> Path.of("/proc", pid.toString())).toList();
             try {
                 for (Path node : nodes) {
@@ -328,15 +280,16 @@ final class BackupBenchmark implements Runnable {
                                             >> 10);
                 }
                 String rate = mebibytes == 0 ? "" : Math.round(mebibytes / seconds) + " MiB/s";
-                return String.format(
-                        Locale.ROOT,
-                        "%-36s %7.1f s %10s %6d MiB resident, CPU: nodes %.1f s, S3 %.1f s",
-                        what,
-                        seconds,
-                        rate,
-                        peak,
-                        cpuSeconds(pids) - nodesBefore,
-                        cpuSeconds(List.of(serverPid)) - serverBefore);
+                rows.add(
+                        String.format(
+                                Locale.ROOT,
+                                "%-36s %7.1f s %10s %6d MiB resident, CPU: nodes %.1f s, S3 %.1f s",
+                                what,
+                                seconds,
+                                rate,
+                                peak,
+                                cpuSeconds(pids) - nodesBefore,
+                                cpuSeconds(List.of(serverPid)) - serverBefore));
             } catch (IOException e) {
                 throw new BenchmarkException("a node has ended: " + e.getMessage());
             }

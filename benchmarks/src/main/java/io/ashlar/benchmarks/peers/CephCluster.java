@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -22,6 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class CephCluster implements Store {
 
     private static final int GROUPS = 32;
+    private static final List<String> CONFIGURATION = List.of("-c", "/srv/ceph.conf");
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final Pattern VERSION = Pattern.compile("ceph version ([0-9.]+)");
 
@@ -47,28 +47,15 @@ final class CephCluster implements Store {
         for (int osd = 0; osd < (isCoded ? 6 : 3); osd++) {
             startOsd(osd);
         }
-        ceph("osd", "pool", "create", "rbd", Integer.toString(GROUPS), Integer.toString(GROUPS));
+        ceph("osd", "pool", "create", "rbd", GROUPS, GROUPS);
         ceph("osd", "pool", "application", "enable", "rbd", "rbd");
         if (isCoded) {
             createCodedPool();
         }
         Workplace.await("all of Ceph's groups are clean", START_LIMIT, this::isClean, this::state);
-        List<String> create =
-                new ArrayList<>(
-                        List.of(
-                                "rbd",
-                                "-c",
-                                "/srv/ceph.conf",
-                                "create",
-                                "--size",
-                                Integer.toString(volumeMebibytes),
-                                "--image-feature",
-                                "layering",
-                                "rbd/volume"));
-        if (isCoded) {
-            create.add("--data-pool=coded");
-        }
-        debian.run(create.toArray(String[]::new));
+        List<String> image = List.of("--image-feature", "layering", "rbd/volume");
+        List<String> pool = isCoded ? List.of("--data-pool=coded") : List.of();
+        debian.run("rbd", CONFIGURATION, "create", "--size", volumeMebibytes, image, pool);
         this.target = TgtServer.ofCeph(place, debian, "rbd/volume");
     }
 
@@ -115,7 +102,7 @@ final class CephCluster implements Store {
     }
 
     private void createCodedPool() {
-        String groups = Integer.toString(GROUPS);
+
         ceph(
                 "osd",
                 "erasure-code-profile",
@@ -129,8 +116,8 @@ final class CephCluster implements Store {
                 "pool",
                 "create",
                 "coded",
-                groups,
-                groups,
+                GROUPS,
+                GROUPS,
                 "erasure",
                 "coded",
                 "--autoscale-mode=off");
@@ -165,10 +152,7 @@ final class CephCluster implements Store {
     }
 
     private JsonNode json(String... arguments) {
-        String said =
-                ceph(
-                        Stream.concat(Stream.of(arguments), Stream.of("--format", "json"))
-                                .toArray(String[]::new));
+        String said = ceph(arguments, "--format", "json");
         return JsonMapper.shared().readTree(said.substring(said.indexOf('{')));
     }
 
@@ -177,36 +161,31 @@ final class CephCluster implements Store {
                 "monmaptool",
                 "--create",
                 "--fsid",
-                cluster.toString(),
+                cluster,
                 "--addv",
                 "a",
                 "[v2:127.99.1.1:3300]",
                 "/srv/monmap");
-        debian.run(
-                "ceph-mon", "-c", "/srv/ceph.conf", "-i", "a", "--mkfs", "--monmap", "/srv/monmap");
+        debian.run("ceph-mon", CONFIGURATION, "-i", "a", "--mkfs", "--monmap", "/srv/monmap");
         daemon("ceph-mon", "a");
         // The command waits for a monitor by itself.
         ceph("--connect-timeout", "30", "status");
     }
 
-    private void startOsd(int number) {
-        String id = Integer.toString(number);
-        String identity = UUID.randomUUID().toString();
-        place.run(START_LIMIT, List.of("mkdir", debian.state().resolve("osd" + id).toString()));
+    private void startOsd(int id) {
+        UUID identity = UUID.randomUUID();
+        place.run(START_LIMIT, "mkdir", debian.state().resolve("osd" + id));
         ceph("osd", "new", identity);
-        debian.run("ceph-osd", "-c", "/srv/ceph.conf", "-i", id, "--mkfs", "--osd-uuid", identity);
+        debian.run("ceph-osd", CONFIGURATION, "-i", id, "--mkfs", "--osd-uuid", identity);
         daemon("ceph-osd", id);
     }
 
-    private void daemon(String program, String id) {
-        daemons.add(
-                debian.start(program + "-" + id, program, "-c", "/srv/ceph.conf", "-i", id, "-f"));
+    private void daemon(String program, Object id) {
+        daemons.add(debian.start(program + "-" + id, program, CONFIGURATION, "-i", id, "-f"));
     }
 
-    private String ceph(String... arguments) {
-        List<String> command = new ArrayList<>(List.of("ceph", "-c", "/srv/ceph.conf"));
-        command.addAll(List.of(arguments));
-        return debian.run(command.toArray(String[]::new));
+    private String ceph(Object... arguments) {
+        return debian.run("ceph", CONFIGURATION, arguments);
     }
 
     private boolean isClean() {

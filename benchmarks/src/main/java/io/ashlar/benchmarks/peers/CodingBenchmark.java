@@ -181,14 +181,11 @@ final class CodingBenchmark implements Runnable {
     }
 
     private static int groupsLeft(AshlarCluster cluster) {
-        return cluster.request("GET", "/v1/pools/coded", Map.of())
-                .path("coding")
-                .path("groupsLeft")
-                .asInt();
+        return cluster.get("/v1/pools/coded").path("coding").path("groupsLeft").asInt();
     }
 
     private static JsonNode capacity(AshlarCluster cluster, String pool) {
-        return cluster.request("GET", "/v1/capacity", Map.of())
+        return cluster.get("/v1/capacity")
                 .path("pools")
                 .valueStream()
                 .filter(each -> each.path("name").asString().equals(pool))

@@ -3,7 +3,6 @@ package io.ashlar.benchmarks.peers;
 import io.ashlar.benchmarks.tools.Load;
 import io.ashlar.benchmarks.tools.Workplace;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -16,9 +15,7 @@ final class Fio {
 
     /** Runs a load; {@code target} has the options that name the engine and what it opens. */
     static Initiator.Report run(Workplace place, List<String> target, Load load, int seconds) {
-        List<String> command = new ArrayList<>(List.of("fio", "--name=load"));
-        command.addAll(target);
-        command.addAll(
+        List<String> options =
                 List.of(
                         "--rw=" + load.pattern(),
                         "--bs=" + load.bytes(),
@@ -28,8 +25,9 @@ final class Fio {
                         "--randrepeat=0",
                         "--norandommap",
                         "--percentile_list=50:99:99.9",
-                        "--output-format=json"));
-        String said = place.run(START_LIMIT.plusSeconds(seconds), command);
+                        "--output-format=json");
+        String said =
+                place.run(START_LIMIT.plusSeconds(seconds), "fio", "--name=load", target, options);
         JsonNode job =
                 JsonMapper.shared()
                         .readTree(said.substring(said.indexOf('{')))

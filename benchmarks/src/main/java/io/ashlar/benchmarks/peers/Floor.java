@@ -35,11 +35,8 @@ final class Floor implements Store {
         for (int i = 0; i < ADDRESSES.size(); i++) {
             String name = "floor" + i;
             Path ring = writtenFile(name, RING_MEBIBYTES);
-            List<String> command =
-                    new ArrayList<>(
-                            List.of(server.toString(), ring.toString(), Integer.toString(PORT)));
-            command.addAll(i == 0 ? ADDRESSES : List.of(ADDRESSES.get(i)));
-            servers.add(place.startUntilReady(name, LIMIT, command).pid());
+            List<String> addresses = i == 0 ? ADDRESSES : List.of(ADDRESSES.get(i));
+            servers.add(place.startUntilReady(name, LIMIT, server, ring, PORT, addresses).pid());
         }
     }
 
@@ -48,15 +45,14 @@ final class Floor implements Store {
         if (!file.toFile().exists()) {
             place.run(
                     LIMIT,
-                    List.of(
-                            "dd",
-                            "if=/dev/urandom",
-                            "of=" + file,
-                            "bs=1M",
-                            "count=" + mebibytes,
-                            "iflag=fullblock",
-                            "oflag=direct",
-                            "conv=fsync"));
+                    "dd",
+                    "if=/dev/urandom",
+                    "of=" + file,
+                    "bs=1M",
+                    "count=" + mebibytes,
+                    "iflag=fullblock",
+                    "oflag=direct",
+                    "conv=fsync");
         }
         return file;
     }

@@ -58,12 +58,13 @@ final class Initiator {
         this.isFio = isFio;
     }
 
-    private String generator(Lun lun) {
-        return generators
-                .computeIfAbsent(
+    /** The generator for a LUN's protocol, with the arguments that name its target. */
+    private List<Object> generator(Lun lun) {
+        Path program =
+                generators.computeIfAbsent(
                         lun.protocol(),
-                        protocol -> Programs.compile(place, protocol.generator(), "load"))
-                .toString();
+                        protocol -> Programs.compile(place, protocol.generator(), "load"));
+        return List.of(program, lun.address(), lun.port(), lun.target());
     }
 
     /** Writes the whole volume sequentially with incompressible data. */
@@ -92,16 +93,7 @@ final class Initiator {
     /** Opens idle sessions until the benchmark ends or {@code seconds} have passed. */
     Process idle(Lun lun, int sessions, int seconds) {
         return place.startUntilReady(
-                WAITING,
-                LIMIT_BESIDE,
-                List.of(
-                        generator(lun),
-                        lun.address(),
-                        Integer.toString(lun.port()),
-                        lun.target(),
-                        "wait",
-                        Integer.toString(sessions),
-                        Integer.toString(seconds)));
+                WAITING, LIMIT_BESIDE, generator(lun), "wait", sessions, seconds);
     }
 
     private Report own(Lun lun, Load load, int seconds) {
@@ -110,19 +102,9 @@ final class Initiator {
 
     /** Runs our own generator as the argument of another program, which must print nothing. */
     Report runUnder(List<String> prefix, Lun lun, Load load, int seconds) {
-        List<String> command = new ArrayList<>(prefix);
-        command.addAll(
-                List.of(
-                        generator(lun),
-                        lun.address(),
-                        Integer.toString(lun.port()),
-                        lun.target(),
-                        Integer.toString(lun.number()),
-                        load.pattern(),
-                        Integer.toString(load.bytes()),
-                        Integer.toString(load.depth()),
-                        Integer.toString(seconds)));
-        String said = place.run(Duration.ofSeconds(seconds).plus(LIMIT_BESIDE), command);
+        Duration limit = Duration.ofSeconds(seconds).plus(LIMIT_BESIDE);
+        List<Object> work = List.of(load.pattern(), load.bytes(), load.depth(), seconds);
+        String said = place.run(limit, prefix, generator(lun), lun.number(), work);
         return JsonMapper.shared().readValue(said, Report.class);
     }
 
@@ -136,13 +118,12 @@ final class Initiator {
         Process server =
                 place.start(
                         "qemu-nbd",
-                        List.of(
-                                "qemu-nbd",
-                                "--format=raw",
-                                "--cache=none",
-                                "--persistent", // fio connects twice
-                                "--socket=" + socket,
-                                lun.url()));
+                        "qemu-nbd",
+                        "--format=raw",
+                        "--cache=none",
+                        "--persistent", // fio connects twice
+                        "--socket=" + socket,
+                        lun.url());
         Workplace.await(
                 "qemu-nbd listens",
                 LIMIT_BESIDE,

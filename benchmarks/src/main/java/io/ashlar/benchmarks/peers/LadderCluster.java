@@ -26,47 +26,43 @@ final class LadderCluster {
         Path bin = Path.of(System.getProperty("java.home"), "bin");
         place.run(
                 LIMIT,
-                List.of(
-                        bin.resolve("keytool").toString(),
-                        "-genkeypair",
-                        "-keyalg",
-                        "EC",
-                        "-dname",
-                        "CN=ladder",
-                        "-storepass",
-                        LadderProcess.KEY_STORE_PASSWORD,
-                        "-keystore",
-                        place.directory().resolve(LadderProcess.KEY_STORE).toString()));
+                bin.resolve("keytool"),
+                "-genkeypair",
+                "-keyalg",
+                "EC",
+                "-dname",
+                "CN=ladder",
+                "-storepass",
+                LadderProcess.KEY_STORE_PASSWORD,
+                "-keystore",
+                place.directory().resolve(LadderProcess.KEY_STORE));
         List<String> options = nodeOptions(place);
         for (int node = 0; node < LadderProcess.NODES; node++) {
-            List<String> command = new ArrayList<>(List.of(bin.resolve("java").toString()));
-            command.addAll(options);
-            command.addAll(
-                    List.of(
-                            "-cp",
-                            System.getProperty("java.class.path"),
+            Process process =
+                    place.startUntilReady(
+                            "ladder" + node,
+                            LIMIT,
+                            bin.resolve("java"),
+                            options,
+                            List.of("-cp", System.getProperty("java.class.path")),
                             LadderProcess.class.getName(),
-                            place.directory().toString(),
-                            Integer.toString(node),
-                            Integer.toString(mebibytes * 256)));
-            rungs.forEach(rung -> command.add(rung.name()));
-            processes.add(place.startUntilReady("ladder" + node, LIMIT, command).pid());
+                            List.of(place.directory(), node, mebibytes * 256, rungs));
+            processes.add(process.pid());
         }
     }
 
     /** The JVM options of an installed node. */
     private static List<String> nodeOptions(Workplace place) {
-        String program = place.home().resolve("bin/ashlar").toString();
-        List<String> dryRun =
-                List.of(
+        Path program = place.home().resolve("bin/ashlar");
+        return place.run(
+                        LIMIT,
                         program,
                         "node",
                         "run",
                         "--dry-run",
                         "--heap",
                         HEAP,
-                        "--jvm-option=-XX:+UseZGC");
-        return place.run(LIMIT, dryRun)
+                        "--jvm-option=-XX:+UseZGC")
                 .lines()
                 .takeWhile(line -> !line.equals("-cp"))
                 .filter(line -> line.startsWith("-"))

@@ -1,6 +1,7 @@
 package io.ashlar.benchmarks.peers;
 
 import io.ashlar.benchmarks.tools.BenchmarkException;
+import io.ashlar.benchmarks.tools.DiskBytes;
 import io.ashlar.benchmarks.tools.ThreadTimes;
 import io.ashlar.benchmarks.tools.Workplace;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.Supplier;
 
 /** Reads a store's CPU, disk and memory use from the kernel during a run. */
@@ -20,12 +20,7 @@ final class Meter {
     private static final int USER_TICKS = 11;
 
     private static final int SYSTEM_TICKS = 12;
-    private static final int SECTOR_BYTES = 512;
 
-    /** Columns of a block device's {@code stat} file. */
-    private static final int SECTORS_READ = 2;
-
-    private static final int SECTORS_WRITTEN = 6;
     private static final Duration SYNC_LIMIT = Duration.ofMinutes(2);
 
     private final Workplace place;
@@ -39,8 +34,7 @@ final class Meter {
     /** Measures from the start of a load until all that it wrote is on the disk. */
     Measurement of(Supplier<Initiator.Report> load) {
         sync(); // excludes earlier writes
-        long diskBytes = diskBytes(SECTORS_WRITTEN);
-        long diskBytesRead = diskBytes(SECTORS_READ);
+        DiskBytes before = DiskBytes.of(place.directory());
         ThreadTimes threads = ThreadTimes.of(store.processes());
         double user = storeCpu(USER_TICKS);
         double system = storeCpu(SYSTEM_TICKS);
@@ -53,16 +47,15 @@ final class Meter {
         double others = machineCpu() - machineCpu - cpuSeconds - report.cpuSeconds();
         ThreadTimes.Use busiest = ThreadTimes.of(store.processes()).since(threads).busiest();
         sync();
-        long written = diskBytes < 0 ? -1 : diskBytes(SECTORS_WRITTEN) - diskBytes;
-        long read = diskBytesRead < 0 ? -1 : diskBytes(SECTORS_READ) - diskBytesRead;
+        DiskBytes disk = DiskBytes.of(place.directory()).since(before);
         return new Measurement(
                 report,
                 seconds,
                 cpuSeconds,
                 systemSeconds,
                 Math.max(0, others),
-                written,
-                read,
+                disk.written(),
+                disk.read(),
                 memoryBytes(),
                 busiest);
     }
@@ -76,7 +69,7 @@ final class Meter {
     }
 
     private void sync() {
-        place.run(SYNC_LIMIT, List.of("sync", "-f", place.directory().toString()));
+        place.run(SYNC_LIMIT, "sync", "-f", place.directory());
     }
 
     private double storeCpu(int field) {
@@ -106,21 +99,6 @@ final class Meter {
             pages += Long.parseLong(fields[1]);
         }
         return pages * 4096;
-    }
-
-    /** A counter of the disk that holds the work directory, or -1. */
-    private long diskBytes(int column) {
-        try {
-            long device = (Long) Files.getAttribute(place.directory(), "unix:dev");
-            long major = (device >> 8) & 0xfff;
-            long minor = (device & 0xff) | ((device >> 12) & 0xfff00);
-            Path stat = Path.of("/sys/dev/block/%s:%s/stat".formatted(major, minor));
-            return Files.exists(stat)
-                    ? Long.parseLong(read(stat).strip().split(" +")[column]) * SECTOR_BYTES
-                    : -1;
-        } catch (IOException e) {
-            throw new BenchmarkException(place.directory() + " has no device: " + e.getMessage());
-        }
     }
 
     private static String read(Path file) {

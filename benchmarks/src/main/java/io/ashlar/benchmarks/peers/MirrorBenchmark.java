@@ -149,6 +149,6 @@ final class MirrorBenchmark implements Runnable {
     }
 
     private static JsonNode status(AshlarCluster source) {
-        return source.request("GET", MIRROR, Map.of());
+        return source.get(MIRROR);
     }
 }

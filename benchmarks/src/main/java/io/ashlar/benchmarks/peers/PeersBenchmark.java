@@ -250,22 +250,20 @@ final class PeersBenchmark implements Runnable {
         }
         for (Subject subject : subjects) {
             AshlarCluster cluster = subject.cluster();
-            if (cluster != null
-                    && wanted.contains(Row.IDLE)
-                    && subject.contestant().runs(Row.IDLE)) {
+            if (cluster == null) {
+                continue;
+            }
+            List<Row> rowsOfStore = wanted.stream().filter(subject.contestant()::runs).toList();
+            if (rowsOfStore.contains(Row.IDLE)) {
                 comparison.idle(subject, 0);
             }
-            if (cluster != null
-                    && wanted.contains(Row.FIRST)
-                    && subject.contestant().runs(Row.FIRST)) {
+            if (rowsOfStore.contains(Row.FIRST)) {
                 comparison.afterRestart(subject, cluster);
             }
-            if (cluster != null
-                    && wanted.contains(Row.REBUILD)
-                    && subject.contestant().runs(Row.REBUILD)) {
+            if (rowsOfStore.contains(Row.REBUILD)) {
                 comparison.rebuild(subject, cluster);
             }
-            if (cluster != null && volumes > 0 && subject.contestant().runs(Row.IDLE)) {
+            if (volumes > 0 && subject.contestant().runs(Row.IDLE)) {
                 for (int i = 1; i <= volumes; i++) {
                     cluster.create("idle-" + i, 1024, Map.of());
                 }

@@ -93,9 +93,8 @@ final class QosBenchmark implements Runnable {
                             AshlarCluster.TLS,
                             AshlarCluster.SERVER_HEAP);
             cluster.create("second", MEBIBYTES, Map.of());
-            int owner = cluster.request("GET", "/v1/volumes/demo", Map.of()).path("owner").asInt();
-            if (cluster.request("GET", "/v1/volumes/second", Map.of()).path("owner").asInt()
-                    == owner) {
+            int owner = cluster.get("/v1/volumes/demo").path("owner").asInt();
+            if (cluster.get("/v1/volumes/second").path("owner").asInt() == owner) {
                 cluster.request("POST", "/v1/volumes/second/move", Map.of("node", owner % 3 + 1));
             }
             Lun first = cluster.volume("demo").lun();

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 /** tgt, the user-space iSCSI target, backed by a file or a Ceph image. */
@@ -29,9 +28,7 @@ final class TgtServer implements Store {
         Workplace.await(
                 "tgtd takes commands", START_LIMIT, () -> isThere(), () -> place.said("tgtd"));
         control("target", "new", "-T", TARGET);
-        var unit = new ArrayList<>(List.of("--lun", "1"));
-        unit.addAll(backingStore);
-        control("logicalunit", "new", unit.toArray(String[]::new));
+        control("logicalunit", "new", "--lun", 1, backingStore);
         control("target", "bind", "-I", "ALL");
     }
 
@@ -76,15 +73,9 @@ final class TgtServer implements Store {
         }
     }
 
-    private void control(String mode, String operation, String... options) {
-        var command =
-                new ArrayList<>(
-                        List.of("tgtadm", "--lld", "iscsi", "--mode", mode, "--op", operation));
-        if (!operation.equals("show")) {
-            command.addAll(List.of("--tid", "1"));
-        }
-        command.addAll(List.of(options));
-        debian.run(command.toArray(String[]::new));
+    private void control(String mode, String operation, Object... options) {
+        List<String> id = operation.equals("show") ? List.of() : List.of("--tid", "1");
+        debian.run("tgtadm", "--lld", "iscsi", "--mode", mode, "--op", operation, id, options);
     }
 
     @Override

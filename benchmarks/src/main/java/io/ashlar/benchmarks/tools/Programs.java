@@ -2,34 +2,25 @@ package io.ashlar.benchmarks.tools;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** Runs the programs of this package, and compiles those in C. */
 public final class Programs {
     private static final Duration COMPILE_LIMIT = Duration.ofMinutes(1);
 
+    private static final List<String> OPTIONS =
+            List.of("-std=gnu11", "-O2", "-Wall", "-Wextra", "-Werror");
+
     private Programs() {}
 
     /** Compiles sources of {@code src/main/c} into a program that is named after the first. */
     public static Path compile(Workplace place, String... sources) {
         Path program = place.directory().resolve(sources[0]);
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                "gcc",
-                                "-std=gnu11",
-                                "-O2",
-                                "-Wall",
-                                "-Wextra",
-                                "-Werror",
-                                "-o",
-                                program.toString()));
-        for (String source : sources) {
-            command.add(place.home().resolve("benchmarks/src/main/c/" + source + ".c").toString());
-        }
-        place.run(COMPILE_LIMIT, command);
+        Path directory = place.home().resolve("benchmarks/src/main/c");
+        List<Path> files = Stream.of(sources).map(name -> directory.resolve(name + ".c")).toList();
+        place.run(COMPILE_LIMIT, "gcc", OPTIONS, "-o", program, files);
         return program;
     }
 

@@ -3,8 +3,6 @@ package io.ashlar.benchmarks.tools;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Names the commit that a source tree has. */
 public final class SourceTree {
@@ -55,8 +53,6 @@ public final class SourceTree {
     }
 
     private static String git(Workplace place, Path tree, String... arguments) {
-        List<String> command = new ArrayList<>(List.of("git", "-C", tree.toString()));
-        command.addAll(List.of(arguments));
-        return place.run(LIMIT, command).strip();
+        return place.run(LIMIT, "git", "-C", tree, arguments).strip();
     }
 }

@@ -23,7 +23,7 @@ public final class SystemCalls {
 
     private static boolean probe(Workplace place) {
         try {
-            place.run(PROBE_LIMIT, List.of("perf", "stat", "-e", EVENT, "true"));
+            place.run(PROBE_LIMIT, "perf", "stat", "-e", EVENT, "true");
             return true;
         } catch (BenchmarkException _) {
             System.out.println("System calls are not counted: that needs root and linux-perf.");

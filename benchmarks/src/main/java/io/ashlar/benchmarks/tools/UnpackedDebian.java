@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -16,7 +15,7 @@ public final class UnpackedDebian {
     private static final Duration COMMAND_LIMIT = Duration.ofMinutes(1);
 
     private final Workplace place;
-    private final Path scripts;
+    private final Path inside;
     private final Path root;
     private final Path state;
 
@@ -25,13 +24,11 @@ public final class UnpackedDebian {
      */
     public UnpackedDebian(Workplace place, String name, List<String> packages) {
         this.place = place;
-        this.scripts = place.home().resolve("benchmarks/src/main/peers");
+        Path scripts = place.home().resolve("benchmarks/src/main/peers");
+        this.inside = scripts.resolve("inside");
         this.root = place.home().resolve("benchmarks/target").resolve(name);
         this.state = place.directory().resolve(name);
-        List<String> unpack = new ArrayList<>(List.of(scripts.resolve("unpack").toString()));
-        unpack.add(root.toString());
-        unpack.addAll(packages);
-        place.run(UNPACK_LIMIT, unpack);
+        place.run(UNPACK_LIMIT, scripts.resolve("unpack"), root, packages);
         try {
             Files.createDirectories(state);
         } catch (IOException e) {
@@ -44,18 +41,11 @@ public final class UnpackedDebian {
         return state;
     }
 
-    public String run(String... command) {
-        return place.run(COMMAND_LIMIT, inside(command));
+    public String run(Object... command) {
+        return place.run(COMMAND_LIMIT, inside, root, state, command);
     }
 
-    public Process start(String name, String... command) {
-        return place.start(name, inside(command));
-    }
-
-    private List<String> inside(String... command) {
-        List<String> all = new ArrayList<>(List.of(scripts.resolve("inside").toString()));
-        all.addAll(List.of(root.toString(), state.toString()));
-        all.addAll(List.of(command));
-        return all;
+    public Process start(String name, Object... command) {
+        return place.start(name, inside, root, state, command);
     }
 }

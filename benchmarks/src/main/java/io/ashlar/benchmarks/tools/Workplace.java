@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -65,10 +66,8 @@ public final class Workplace implements AutoCloseable {
      * Starts a background program, with its output in {@code NAME.log}. Signals from the terminal
      * do not reach it.
      */
-    public Process start(String name, List<String> command) {
-        List<String> line = new ArrayList<>(List.of("setsid"));
-        line.addAll(command);
-        ProcessBuilder builder = new ProcessBuilder(line);
+    public Process start(String name, Object... words) {
+        ProcessBuilder builder = new ProcessBuilder(commandLine("setsid", words));
         builder.environment().put("ASHLAR_NO_BUILD", "1"); // the caller has already built it
         builder.redirectInput(Path.of("/dev/null").toFile());
         builder.redirectErrorStream(true);
@@ -85,9 +84,22 @@ public final class Workplace implements AutoCloseable {
         }
     }
 
+    /** A collection or an array stands for its elements, and anything else for its text. */
+    private static List<String> commandLine(Object... words) {
+        List<String> line = new ArrayList<>();
+        for (Object word : words) {
+            switch (word) {
+                case Collection<?> several -> line.addAll(commandLine(several.toArray()));
+                case Object[] several -> line.addAll(commandLine(several));
+                default -> line.add(word.toString());
+            }
+        }
+        return line;
+    }
+
     /** Starts a program, and waits until it prints "ready". */
-    public Process startUntilReady(String name, Duration limit, List<String> command) {
-        Process process = start(name, command);
+    public Process startUntilReady(String name, Duration limit, Object... words) {
+        Process process = start(name, words);
         await(
                 name + " is ready",
                 limit,
@@ -100,7 +112,8 @@ public final class Workplace implements AutoCloseable {
     }
 
     /** Runs a program to completion, and returns its output. */
-    public String run(Duration limit, List<String> command) {
+    public String run(Duration limit, Object... words) {
+        List<String> command = commandLine(words);
         // Threads that run the same program must not share its output file.
         String name =
                 "command-"
