@@ -49,9 +49,9 @@ final class Combination {
                             Options.Cluster.classes(
                                     3 + random.nextInt(3), 2 + random.nextInt(2), 2);
                 };
-        Options.Load load = has() ? drawn.load().photographed() : drawn.load();
+        Options.Load load = has() ? drawn.load().withSnapshots(true) : drawn.load();
         return drawn.on(shape)
-                .under(has() ? load.grafted() : load)
+                .under(has() ? load.withGrafts(true) : load)
                 .with(
                         new Options.Operation(
                                 FormatVersion.NEWEST.number(),
@@ -81,15 +81,9 @@ final class Combination {
         // cancelled.
         boolean hasControlLoop =
                 has() || recovers || kinds.contains(FaultKind.CHANGE_REPLICAS) || encodes;
-        Options.Cluster shape = drawn.cluster();
+
         Options options =
-                drawn.on(
-                                new Options.Cluster(
-                                        shape.nodes(),
-                                        1 + random.nextInt(3),
-                                        shape.replicas(),
-                                        shape.inSyncMin(),
-                                        shape.groups()))
+                drawn.on(drawn.cluster().withDevicesPerNode(1 + random.nextInt(3)))
                         .under(load(drawn.load(), recovers))
                         .with(drawn.faults().with(kinds))
                         .with(
@@ -101,11 +95,11 @@ final class Combination {
                                         hasSmallDisks,
                                         hasControlLoop));
         if (kinds.contains(FaultKind.SLOW_DISK)) {
-            options = options.withFaultsFor(SLOW_DISK_FAULT_NANOS);
+            options = options.withFaultNanos(SLOW_DISK_FAULT_NANOS);
         }
-        options = has() ? options.withCaches() : options;
-        options = has() ? options.withReaders() : options;
-        return has() ? options.withLimits() : options;
+        options = has() ? options.withCached(true) : options;
+        options = has() ? options.withWatched(true) : options;
+        return has() ? options.withLimited(true) : options;
     }
 
     /** Adds to the usual faults those that other scenarios have only on request. */
@@ -129,18 +123,18 @@ final class Combination {
     }
 
     private Options.Load load(Options.Load drawn, boolean recovers) {
-        Options.Load load = has() ? drawn.ofChunks(4) : drawn;
+        Options.Load load = has() ? drawn.withChunksPerVolume(4) : drawn;
         // The simulated iSCSI initiator does not read the capacity, and its resets end a
         // protection.
         boolean hasIscsi = load.style() == HostStyle.ISCSI || load.neighbours() == HostStyle.ISCSI;
         load = has() && !hasIscsi ? load.growingTo(load.chunksPerVolume()) : load;
-        load = has() ? load.photographed() : load;
-        load = has() ? load.changingPools() : load;
-        load = has() ? load.foughtOver() : load;
-        load = has() && !hasIscsi ? load.kept() : load;
-        load = has() ? load.remapped() : load;
+        load = has() ? load.withSnapshots(true) : load;
+        load = has() ? load.withChangesPools(true) : load;
+        load = has() ? load.withRivals(true) : load;
+        load = has() && !hasIscsi ? load.withKeepers(true) : load;
+        load = has() ? load.withRemaps(true) : load;
         if (random.chance(0.75)) {
-            load = random.pick(List.of(load.grafted(), load.restoring(), load.flattening()));
+            load = random.pick(List.of(load.withGrafts(true), load.restoring(), load.flattening()));
         }
         // Compare marks survive neither a move between pools nor a recovery.
         return load.changesPools() || recovers ? load.comparing(load.hosts(), 0) : load;

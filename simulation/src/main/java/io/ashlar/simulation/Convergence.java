@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,16 +114,8 @@ public final class Convergence {
     }
 
     private int inFlight() {
-        int count = 0;
-        for (SimNode node : cluster.simNodes()) {
-            SimNode.Life life = node.life();
-            SimulatedOwner owner = life == null ? null : life.owner();
-            count += owner == null ? 0 : owner.inFlight();
-        }
-        for (SimulatedHost host : cluster.simHosts()) {
-            count += host.inFlight();
-        }
-        return count;
+        return cluster.owners().mapToInt(SimulatedOwner::inFlight).sum()
+                + cluster.simHosts().stream().mapToInt(SimulatedHost::inFlight).sum();
     }
 
     /** Waits for convergence, and fails if it exceeds the budget. */
@@ -152,15 +145,10 @@ public final class Convergence {
     }
 
     private boolean hasSlowComponent() {
-        for (SimNode node : cluster.simNodes()) {
-            SimNode.Life life = node.life();
-            if (life != null
-                    && life.program().groups() instanceof ReplicationNode groups
-                    && !groups.latencies().slowness().isEmpty()) {
-                return true;
-            }
-        }
-        return false;
+        return cluster.lives().stream()
+                .anyMatch(life ->
+                        life.program().groups() instanceof ReplicationNode groups
+                                && !groups.latencies().slowness().isEmpty());
     }
 
     /** For a condition that is too expensive to be checked after every event. */
@@ -174,6 +162,19 @@ public final class Convergence {
         return true;
     }
 
+    /** Runs the world until the condition holds, and fails if that exceeds the budget. */
+    private void require(BooleanSupplier condition, long budgetNanos, String problem) {
+        if (!cluster.world().runUntil(condition, budgetNanos)) {
+            throw new Violation("liveness", problem + ": " + describe());
+        }
+    }
+
+    private void awaitCallback(Consumer<Runnable> work, long budgetNanos, String problem) {
+        boolean[] done = new boolean[1];
+        work.accept(() -> done[0] = true);
+        require(() -> done[0], budgetNanos, problem);
+    }
+
     /** Stops the clients and waits for what they have in flight. */
     public void quiesce(long budgetNanos) {
         cluster.setWorking(false);
@@ -185,16 +186,13 @@ public final class Convergence {
 
     /** Scrubs all groups until nothing is left to repair. */
     void scrubEverything(long budgetNanos) {
-        for (SimNode node : cluster.simNodes()) {
-            SimNode.Life life = node.life();
-            if (life != null && life.program().scrubs().isEmpty()) {
-                return; // this program has no scrub
-            }
+        if (cluster.lives().stream().anyMatch(life -> life.program().scrubs().isEmpty())) {
+            return; // this program has no scrub
         }
         Map<PgId, PgConfig> before;
         do {
             before = cluster.log().newest().placementGroups();
-            long job = cluster.startScrub();
+            long job = cluster.planner().scrub();
             BooleanSupplier ends =
                     () -> cluster.world().runUntil(() -> isScrubbed(job), budgetNanos);
             if (!ends.getAsBoolean() && !(endSpikes(budgetNanos) && ends.getAsBoolean())) {
@@ -214,35 +212,25 @@ public final class Convergence {
     /** Reads every region, then checks contents and history. */
     public void verifyEverything(long budgetNanos) {
         if (!cluster.simHosts().isEmpty()) {
-            boolean[] done = new boolean[1];
-            cluster.simHosts().getFirst().readEverything(() -> done[0] = true);
-            if (!cluster.world().runUntil(() -> done[0], budgetNanos)) {
-                throw new Violation("liveness", "hosts could not read in time: " + describe());
-            }
+            awaitCallback(
+                    cluster.simHosts().getFirst()::readEverything,
+                    budgetNanos,
+                    "hosts could not read in time");
         } else {
             readByOwners(budgetNanos);
         }
         cluster.photographer()
-                .ifPresent(operator -> {
-                    boolean[] done = new boolean[1];
-                    operator.verifyAll(() -> done[0] = true);
-                    if (!cluster.world().runUntil(() -> done[0], budgetNanos)) {
-                        throw new Violation("liveness", "snapshots stay unread: " + describe());
-                    }
-                });
+                .ifPresent(operator ->
+                        awaitCallback(operator::verifyAll, budgetNanos, "snapshots stay unread"));
         cluster.grafter()
                 .ifPresent(operator -> {
                     operator.lookAtAll();
-                    if (!cluster.world().runUntil(operator::isAtRest, budgetNanos)) {
-                        throw new Violation("liveness", "clones stay unread: " + describe());
-                    }
+                    require(operator::isAtRest, budgetNanos, "clones stay unread");
                 });
         // Marks of comparisons are settled by entries that no host waits for.
         cluster.world().runUntil(() -> false, SETTLING_NANOS);
         // The cluster trims unreferenced blocks: wait until those entries have reached all members.
-        if (!cluster.world().runUntil(this::isLevel, budgetNanos)) {
-            throw new Violation("liveness", "members do not get all entries: " + describe());
-        }
+        require(this::isLevel, budgetNanos, "members do not get all entries");
         cluster.invariants().checkReplicasEqual();
         cluster.ledger().history().check();
     }
@@ -266,9 +254,7 @@ public final class Convergence {
 
     /** Without snapshots, only the version of each block that the volume reads may remain. */
     void reclaimEverything(long budgetNanos) {
-        if (!cluster.world().runUntil(this::areSpansJoined, budgetNanos)) {
-            throw new Violation("liveness", "spans are not joined: " + describe());
-        }
+        require(this::areSpansJoined, budgetNanos, "spans are not joined");
         Runnable delete = () -> deleteSnapshots(budgetNanos);
         cluster.smallDisks().ifPresentOrElse(disks -> disks.whileFull(delete), delete);
     }
@@ -328,23 +314,18 @@ public final class Convergence {
             // A delayed move command may be applied at any time; then the read is repeated.
             boolean[] done = new boolean[1];
             long[] askedEpoch = new long[1];
-            boolean read =
-                    cluster.world()
-                            .runUntil(
-                                    () -> {
-                                        SimulatedOwner owner = readyOwner(volume);
-                                        long epoch = accessEpoch(volume);
-                                        if (owner != null && epoch > askedEpoch[0]) {
-                                            askedEpoch[0] = epoch;
-                                            owner.readEverything(volume, () -> done[0] = true);
-                                        }
-                                        return done[0];
-                                    },
-                                    budgetNanos);
-            if (!read) {
-                throw new Violation(
-                        "liveness", volume + " could not be read in time: " + describe());
-            }
+            require(
+                    () -> {
+                        SimulatedOwner owner = readyOwner(volume);
+                        long epoch = accessEpoch(volume);
+                        if (owner != null && epoch > askedEpoch[0]) {
+                            askedEpoch[0] = epoch;
+                            owner.readEverything(volume, () -> done[0] = true);
+                        }
+                        return done[0];
+                    },
+                    budgetNanos,
+                    volume + " could not be read in time");
         }
     }
 

@@ -143,11 +143,10 @@ final class FenceInvariants implements SimNetwork.Observer {
     // ---- certificates
 
     void checkCertificates() {
-        for (SimNode node : cluster.simNodes()) {
-            SimNode.Life life = node.life();
-            if (life != null) {
+        for (SimNode.Life life : cluster.lives()) {
+            if (life.program().volumes().orElse(null) instanceof NodeProgram.Volumes layer) {
                 for (VolumeId volume : cluster.volumes()) {
-                    life.program().certificates(volume).forEach(this::checkOnce);
+                    layer.node().moves().certificates(volume).forEach(this::checkOnce);
                 }
             }
         }

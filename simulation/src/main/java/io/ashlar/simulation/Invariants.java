@@ -183,17 +183,17 @@ final class Invariants implements SimDisk.Observer {
 
     /** R2: at most one process would answer a read of the group at this instant. */
     void checkLeases() {
+        List<SimNode.Life> lives = cluster.lives();
         for (PgId pg : cluster.log().newest().placementGroups().keySet()) {
             NodeId holder = null;
-            for (SimNode node : cluster.simNodes()) {
-                SimNode.Life life = node.life();
-                if (life != null && life.program().holdsFullLease(pg)) {
+            for (SimNode.Life life : lives) {
+                if (life.program().holdsFullLease(pg)) {
                     if (holder != null) {
                         throw new Violation(
                                 "R2",
-                                holder + " and " + node.id() + " both hold the lease of " + pg);
+                                holder + " and " + life.node() + " both hold the lease of " + pg);
                     }
-                    holder = node.id();
+                    holder = life.node();
                 }
             }
         }
@@ -215,30 +215,14 @@ final class Invariants implements SimDisk.Observer {
      */
     private void checkReaders(ControlState state, PgId pg, Region region, Operation acknowledged) {
         VolumeRecord volume = state.volumes().get(region.volume());
-        for (SimNode node : cluster.simNodes()) {
-            SimNode.Life life = node.life();
-            DeviceId device = life == null ? null : life.program().readsNear(pg).orElse(null);
-            SimDisk disk = device == null ? null : cluster.disk(device);
+        for (SimNode.Life life : cluster.lives()) {
+            SimDisk disk = life.program().readsNear(pg).map(cluster::disk).orElse(null);
             if (volume == null || disk == null || disk.hasFailed()) {
                 continue;
             }
-            BlockRange range = blocks(volume.chunk(region.chunk()), region);
-            if (disk.isLost(pg, volume.layers().layers(volume.id()), range)) {
-                continue;
-            }
-            long value = value(disk, pg, volume, region, false);
-            if (value != acknowledged.value() && !mayHaveReplaced(value, acknowledged)) {
-                throw new Violation(
-                        "R8",
-                        node.id()
-                                + " may answer reads of "
-                                + pg
-                                + ", and holds "
-                                + value
-                                + " for "
-                                + region.register()
-                                + " after the acknowledgement of "
-                                + acknowledged);
+            String loss = loss(disk, pg, volume, region, acknowledged, false);
+            if (loss != null) {
+                throw new Violation("R8", life.node() + " may answer reads of " + pg + loss);
             }
         }
     }
@@ -331,9 +315,8 @@ final class Invariants implements SimDisk.Observer {
                 throw new Violation(
                         "R6", leader + " leads, and alone has lost what it had cached: " + former);
             }
-            BlockRange range = blocks(volume.chunk(region.chunk()), region);
-            if (disk.isLost(config.id(), volume.layers().layers(volume.id()), range)) {
-                continue; // marked as lost, so it serves no read of it
+            if (isMarkedLost(disk, config.id(), volume, region)) {
+                continue;
             }
             long left = value(disk, config.id(), volume, region, false);
             Operation flushed = cluster.ledger().lastFlushed(region.register());
@@ -408,26 +391,35 @@ final class Invariants implements SimDisk.Observer {
             if (disk == null || disk.hasFailed() || (!stable && !isCacheWhole(member))) {
                 continue;
             }
-            BlockRange range = blocks(volume.chunk(region.chunk()), region);
-            List<LayerSpan> layers = volume.layers().layers(volume.id());
-            if (disk.isLost(config.id(), layers, range)) {
-                continue; // marked as lost, so it serves no read of it
-            }
-            long value = value(disk, config.id(), volume, region, stable);
-            if (value != acknowledged.value() && !mayHaveReplaced(value, acknowledged)) {
-                throw new Violation(
-                        "R6",
-                        member.process()
-                                + " is a member of "
-                                + config
-                                + ", and holds "
-                                + value
-                                + " for "
-                                + region.register()
-                                + " after the acknowledgement of "
-                                + acknowledged);
+            String loss = loss(disk, config.id(), volume, region, acknowledged, stable);
+            if (loss != null) {
+                throw new Violation("R6", member.process() + " is a member of " + config + loss);
             }
         }
+    }
+
+    /** Describes what a replica has instead of an acknowledged write; null if that is allowed. */
+    private @Nullable String loss(
+            SimDisk disk,
+            PgId pg,
+            VolumeRecord volume,
+            Region region,
+            Operation acknowledged,
+            boolean stable) {
+        if (isMarkedLost(disk, pg, volume, region)) {
+            return null;
+        }
+        long value = value(disk, pg, volume, region, stable);
+        return value == acknowledged.value() || mayHaveReplaced(value, acknowledged)
+                ? null
+                : ", and holds %s for %s after the acknowledgement of %s"
+                        .formatted(value, region.register(), acknowledged);
+    }
+
+    /** Such a replica serves no read of the region. */
+    private static boolean isMarkedLost(SimDisk disk, PgId pg, VolumeRecord volume, Region region) {
+        BlockRange range = blocks(volume.chunk(region.chunk()), region);
+        return disk.isLost(pg, volume.layers().layers(volume.id()), range);
     }
 
     private static BlockRange blocks(ChunkId chunk, Region region) {

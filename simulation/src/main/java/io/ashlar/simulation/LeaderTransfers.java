@@ -27,10 +27,9 @@ public final class LeaderTransfers {
     /** Checks now, and from then on periodically. */
     public void tick() {
         NodeId leader = cluster.log().leader();
-        for (SimNode node : cluster.simNodes()) {
-            SimNode.Life life = node.life();
-            if (life != null && life.process().isRunning()) {
-                check(node.id(), life, node.id().equals(leader));
+        for (SimNode.Life life : cluster.lives()) {
+            if (life.process().isRunning()) {
+                check(life.node(), life, life.node().equals(leader));
             }
         }
         cluster.world().after(TICK_NANOS, this::tick);

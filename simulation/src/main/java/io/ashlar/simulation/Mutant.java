@@ -5,6 +5,7 @@ import io.ashlar.metadata.healing.HealingRules;
 import io.ashlar.replication.PgRules;
 import io.ashlar.volume.VolumeService;
 import io.ashlar.volume.rules.FenceRules;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 
@@ -24,6 +25,7 @@ import java.util.function.UnaryOperator;
  * @param frontEnd a faulty decorator of the volume service
  * @param seedsMax the number of seeds within which it must be caught
  */
+@RecordBuilder
 public record Mutant(
         String name,
         String breaks,
@@ -35,74 +37,35 @@ public record Mutant(
         HealingRules healing,
         UnaryOperator<Options> flaw,
         UnaryOperator<VolumeService> frontEnd,
-        int seedsMax) {
+        int seedsMax)
+        implements MutantBuilder.With {
     /** Where the seeds of all mutants begin. */
     public static final long FIRST_SEED = 5_000;
 
     /** A rule of the placement groups is off. */
     public static Mutant of(PgRules.Rule rule, String breaks, Scenario scenario, int seedsMax) {
-        return new Mutant(
-                word(rule),
-                breaks,
-                Program.GROUPS,
-                scenario,
-                PgRules.without(rule),
-                FenceRules.ALL,
-                SessionRules.ALL,
-                HealingRules.ALL,
-                UnaryOperator.identity(),
-                UnaryOperator.identity(),
-                seedsMax);
+        return intact(word(rule), breaks, Program.GROUPS, scenario, seedsMax)
+                .withGroups(PgRules.without(rule));
     }
 
     /** A rule of the volumes is off. */
     public static Mutant of(FenceRules.Rule rule, String breaks, Scenario scenario, int seedsMax) {
-        return new Mutant(
-                word(rule),
-                breaks,
-                Program.VOLUMES,
-                scenario,
-                PgRules.ALL,
-                FenceRules.without(rule),
-                SessionRules.ALL,
-                HealingRules.ALL,
-                UnaryOperator.identity(),
-                UnaryOperator.identity(),
-                seedsMax);
+        return intact(word(rule), breaks, Program.VOLUMES, scenario, seedsMax)
+                .withFences(FenceRules.without(rule));
     }
 
     /** A rule of iSCSI sessions is off. */
     public static Mutant of(
             SessionRules.Rule rule, String breaks, Scenario scenario, int seedsMax) {
-        return new Mutant(
-                word(rule),
-                breaks,
-                Program.VOLUMES,
-                scenario,
-                PgRules.ALL,
-                FenceRules.ALL,
-                SessionRules.without(rule),
-                HealingRules.ALL,
-                UnaryOperator.identity(),
-                UnaryOperator.identity(),
-                seedsMax);
+        return intact(word(rule), breaks, Program.VOLUMES, scenario, seedsMax)
+                .withSessions(SessionRules.without(rule));
     }
 
     /** A rule of the control loop is off. */
     public static Mutant of(
             HealingRules.Rule rule, String breaks, Scenario scenario, int seedsMax) {
-        return new Mutant(
-                word(rule),
-                breaks,
-                Program.GROUPS,
-                scenario,
-                PgRules.ALL,
-                FenceRules.ALL,
-                SessionRules.ALL,
-                HealingRules.without(rule),
-                UnaryOperator.identity(),
-                UnaryOperator.identity(),
-                seedsMax);
+        return intact(word(rule), breaks, Program.GROUPS, scenario, seedsMax)
+                .withHealing(HealingRules.without(rule));
     }
 
     /** A model below the protocols violates its contract. */
@@ -112,18 +75,7 @@ public record Mutant(
             UnaryOperator<Options> flaw,
             Scenario scenario,
             int seedsMax) {
-        return new Mutant(
-                name,
-                breaks,
-                Program.GROUPS,
-                scenario,
-                PgRules.ALL,
-                FenceRules.ALL,
-                SessionRules.ALL,
-                HealingRules.ALL,
-                flaw,
-                UnaryOperator.identity(),
-                seedsMax);
+        return intact(name, breaks, Program.GROUPS, scenario, seedsMax).withFlaw(flaw);
     }
 
     /** A front end misuses the volume service. */
@@ -133,40 +85,32 @@ public record Mutant(
             UnaryOperator<VolumeService> frontEnd,
             Scenario scenario,
             int seedsMax) {
+        return intact(name, breaks, Program.VOLUMES, scenario, seedsMax).withFrontEnd(frontEnd);
+    }
+
+    /** A copy that runs another program. */
+    public Mutant in(Program other) {
+        return withProgram(other);
+    }
+
+    /** A copy with an additional fault in the models. */
+    public Mutant and(UnaryOperator<Options> other) {
+        return withFlaw(options -> other.apply(flaw.apply(options)));
+    }
+
+    private static Mutant intact(
+            String name, String breaks, Program program, Scenario scenario, int seedsMax) {
         return new Mutant(
                 name,
                 breaks,
-                Program.VOLUMES,
+                program,
                 scenario,
                 PgRules.ALL,
                 FenceRules.ALL,
                 SessionRules.ALL,
                 HealingRules.ALL,
                 UnaryOperator.identity(),
-                frontEnd,
-                seedsMax);
-    }
-
-    /** A copy that runs another program. */
-    public Mutant in(Program other) {
-        return new Mutant(
-                name, breaks, other, scenario, groups, fences, sessions, healing, flaw, frontEnd,
-                seedsMax);
-    }
-
-    /** A copy with an additional fault in the models. */
-    public Mutant and(UnaryOperator<Options> other) {
-        return new Mutant(
-                name,
-                breaks,
-                program,
-                scenario,
-                groups,
-                fences,
-                sessions,
-                healing,
-                options -> other.apply(flaw.apply(options)),
-                frontEnd,
+                UnaryOperator.identity(),
                 seedsMax);
     }
 

@@ -2,9 +2,7 @@ package io.ashlar.simulation;
 
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.DeviceId;
-import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
-import io.ashlar.common.VolumeId;
 import io.ashlar.iscsi.session.TargetContext;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.replication.BlockGroups;
@@ -13,17 +11,20 @@ import io.ashlar.replication.ScrubStatus;
 import io.ashlar.simulation.world.SimMetadata;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimTransport;
-import io.ashlar.volume.FenceCertificate;
-import io.ashlar.volume.HostFencing;
-import io.ashlar.volume.VolumeMoves;
-import io.ashlar.volume.VolumeService;
-import io.ashlar.volume.VolumeSnapshots;
+import io.ashlar.volume.service.VolumeNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The software of a simulated process: the production code, assembled as in the daemon. */
 public interface NodeProgram {
+    /**
+     * The volume layer of a process.
+     *
+     * @param iscsi its target, with the service that hosts use
+     */
+    record Volumes(VolumeNode node, TargetContext iscsi) {}
+
     /** The groups of the process as its owners and the invariants see them. */
     interface Running {
         /** Starts the program; the transport is already running. */
@@ -32,39 +33,10 @@ public interface NodeProgram {
         BlockGroups groups();
 
         /**
-         * The volume service, if the program has one; otherwise a simulated owner drives the
-         * groups.
+         * The volume layer, if the program has one; otherwise a simulated owner drives the groups.
          */
-        default Optional<VolumeService> volumes() {
+        default Optional<Volumes> volumes() {
             return Optional.empty();
-        }
-
-        /** The iSCSI target's context, if the program serves iSCSI. */
-        default Optional<TargetContext> iscsi() {
-            return Optional.empty();
-        }
-
-        /** The snapshot operations, if the program serves volumes. */
-        default Optional<VolumeSnapshots> snapshots() {
-            return Optional.empty();
-        }
-
-        /** Present if the program serves volumes. */
-        default Optional<HostFencing> fencing() {
-            return Optional.empty();
-        }
-
-        /** Present if the program serves volumes. */
-        default Optional<VolumeMoves> moves() {
-            return Optional.empty();
-        }
-
-        /** Hands a volume over to another node, if the program supports that. */
-        default void move(VolumeId volume, NodeId to) {}
-
-        /** The fence certificates that it has left for a volume. */
-        default List<FenceCertificate> certificates(VolumeId volume) {
-            return List.of();
         }
 
         /**

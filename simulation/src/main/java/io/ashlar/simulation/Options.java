@@ -3,6 +3,7 @@ package io.ashlar.simulation;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.simulation.faults.FaultInjector;
+import io.ashlar.simulation.faults.FaultKind;
 import io.ashlar.simulation.initiator.HostStyle;
 import io.ashlar.simulation.workload.CloneWorkload.Focus;
 import io.ashlar.simulation.workload.Region;
@@ -67,8 +68,10 @@ public record Options(
      * @param inSyncMin below it a group takes no writes
      * @param groups placement groups, a power of two
      */
+    @RecordBuilder
     public record Cluster(
-            int nodes, int devicesPerNode, int replicas, int inSyncMin, int groups, Layout layout) {
+            int nodes, int devicesPerNode, int replicas, int inSyncMin, int groups, Layout layout)
+            implements OptionsClusterBuilder.With {
         public Cluster(int nodes, int devicesPerNode, int replicas, int inSyncMin, int groups) {
             this(nodes, devicesPerNode, replicas, inSyncMin, groups, Layout.ONE_ROOM);
         }
@@ -122,15 +125,19 @@ public record Options(
      * @param checksPromises whether the claims of health are verified, and the run ends with
      *     disasters
      */
+    @RecordBuilder
     public record Operation(
             int firstFormat,
             boolean hasControlLoop,
             boolean recovers,
             boolean encodes,
             boolean hasSmallDisks,
-            boolean checksPromises) {
+            boolean checksPromises)
+            implements OptionsOperationBuilder.With {
         static final Operation PLAIN =
                 new Operation(FormatVersion.NEWEST.number(), false, false, false, false, false);
+        static final Operation HEALING = PLAIN.withHasControlLoop(true);
+        static final Operation ENCODING = HEALING.withEncodes(true);
     }
 
     /**
@@ -215,29 +222,14 @@ public record Options(
                     Focus.NONE);
         }
 
-        /** With two hosts that contend for an extra volume. */
-        public Load foughtOver() {
-            return withRivals(true);
-        }
-
-        /** With two hosts that take turns write-protecting an extra volume. */
-        public Load kept() {
-            return withKeepers(true);
-        }
-
         /** With volumes that are filled from external bases. */
         public Load restoring() {
-            return grafted().withFocus(Focus.RESTORES);
+            return withGrafts(true).withFocus(Focus.RESTORES);
         }
 
         /** With clones that are flattened under continuous I/O. */
         public Load flattening() {
-            return grafted().withFocus(Focus.FLATTENS);
-        }
-
-        /** With an extra volume that is remapped from host to host. */
-        public Load remapped() {
-            return withRemaps(true);
+            return withGrafts(true).withFocus(Focus.FLATTENS);
         }
 
         /** With hosts that send COMPARE AND WRITE. */
@@ -253,31 +245,6 @@ public record Options(
         /** With volumes that grow to this many chunks. */
         public Load growingTo(int chunks) {
             return with().chunksPerVolume(chunks).growing(true).build();
-        }
-
-        /** With volumes of this many chunks. */
-        public Load ofChunks(int chunks) {
-            return withChunksPerVolume(chunks);
-        }
-
-        /** With the snapshot workload. */
-        public Load photographed() {
-            return withSnapshots(true);
-        }
-
-        /** With the clone workload. */
-        public Load grafted() {
-            return withGrafts(true);
-        }
-
-        /** With volumes that move between pools. */
-        public Load changingPools() {
-            return withChangesPools(true);
-        }
-
-        /** With another style for all hosts but the first. */
-        public Load beside(HostStyle other) {
-            return withNeighbours(other);
         }
 
         /** With another style for all hosts. */
@@ -344,27 +311,20 @@ public record Options(
         // RDMA has its own scenario: a longer list would change what the saved seeds replay.
         HostStyle style =
                 random.pick(List.copyOf(EnumSet.complementOf(EnumSet.of(HostStyle.NVME_RDMA))));
-        return new Load(
-                volumes,
-                hosts,
-                style,
-                seed % 3 == 0 ? style.otherKind() : style,
-                2,
-                2 + random.nextInt(4),
-                random.pick(List.of(20 * MILLI, 60 * MILLI, 200 * MILLI)),
-                0.3 + 0.5 * random.fraction(),
-                random.pick(List.of(200 * MILLI, 700 * MILLI, 2_000 * MILLI)),
-                random.pick(List.of(0.0, 0.1, 0.5)),
-                false,
-                keepsMarks ? 0.3 : 0,
-                0,
-                false,
-                false,
-                false,
-                false,
-                false,
-                false,
-                Focus.NONE);
+        return Load.idle()
+                .with()
+                .volumes(volumes)
+                .hosts(hosts)
+                .style(style)
+                .neighbours(seed % 3 == 0 ? style.otherKind() : style)
+                .chunksPerVolume(2)
+                .clients(2 + random.nextInt(4))
+                .thinkNanosMax(random.pick(List.of(20 * MILLI, 60 * MILLI, 200 * MILLI)))
+                .writeShare(0.3 + 0.5 * random.fraction())
+                .patienceNanos(random.pick(List.of(200 * MILLI, 700 * MILLI, 2_000 * MILLI)))
+                .overlapShare(random.pick(List.of(0.0, 0.1, 0.5)))
+                .compareShare(keepsMarks ? 0.3 : 0)
+                .build();
     }
 
     /** With other numbers of nodes, replicas and groups. */
@@ -380,31 +340,17 @@ public record Options(
         return withLoad(other);
     }
 
-    /** With a volume of replicated durability, which is flushed. */
-    public Options withCaches() {
-        return withCached(true);
-    }
-
-    /** With readers on all nodes. */
-    public Options withReaders() {
-        return withWatched(true);
-    }
-
-    /** With changing QoS limits on volumes and their pool. */
-    public Options withLimits() {
-        return withLimited(true);
-    }
-
     public Options with(FaultInjector.Settings others) {
         return withFaults(others);
     }
 
-    public Options with(Operation other) {
-        return withOperation(other);
+    /** With these faults, at a rate that lets each take effect. */
+    public Options withFaults(long gapNanosMax, long lengthNanosMax, FaultKind... kinds) {
+        return withFaults(FaultInjector.Settings.of(gapNanosMax, lengthNanosMax, kinds));
     }
 
-    public Options withFaultsFor(long nanos) {
-        return withFaultNanos(nanos);
+    public Options with(Operation other) {
+        return withOperation(other);
     }
 
     public Options with(SimNetwork.Settings other) {
@@ -417,15 +363,6 @@ public record Options(
 
     public Options with(SimControlLog.Settings other) {
         return withLog(other);
-    }
-
-    public Options withDrift(double driftMax) {
-        return withClockDriftMax(driftMax);
-    }
-
-    /** With or without a final power failure of all nodes. */
-    public Options withPowerCut(boolean atTheEnd) {
-        return withEndWithPowerCut(atTheEnd);
     }
 
     SimulatedOwner.Settings owner(List<Region> regions) {

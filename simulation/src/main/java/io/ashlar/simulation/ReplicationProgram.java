@@ -158,7 +158,7 @@ public final class ReplicationProgram implements NodeProgram {
         return start(process, transport, metadata, devices, loops(process), fatal);
     }
 
-    Running start(
+    RunningGroups start(
             SimProcess process,
             SimTransport transport,
             SimMetadata metadata,
@@ -180,7 +180,8 @@ public final class ReplicationProgram implements NodeProgram {
                         process.shard("liveness"),
                         process.shard("loader"),
                         fatal);
-        return new RunningGroups(node, metadata, () -> begin(process, metadata, node));
+        return new RunningGroups(
+                node, metadata, () -> begin(process, metadata, node), Optional.empty());
     }
 
     private void begin(SimProcess process, SimMetadata metadata, ReplicationNode node) {
@@ -208,11 +209,17 @@ public final class ReplicationProgram implements NodeProgram {
         }
     }
 
-    private record RunningGroups(ReplicationNode node, SimMetadata metadata, Runnable onBegin)
+    record RunningGroups(
+            ReplicationNode node, SimMetadata metadata, Runnable onBegin, Optional<Volumes> volumes)
             implements Running {
+        Running serving(Volumes above) {
+            return new RunningGroups(node, metadata, onBegin, Optional.of(above));
+        }
+
         @Override
         public void begin() {
             onBegin.run();
+            volumes.ifPresent(above -> above.node().start());
         }
 
         @Override

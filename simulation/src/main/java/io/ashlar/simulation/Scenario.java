@@ -1,11 +1,9 @@
 package io.ashlar.simulation;
 
-import io.ashlar.common.FormatVersion;
 import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.simulation.faults.FaultInjector;
 import io.ashlar.simulation.faults.FaultKind;
 import io.ashlar.simulation.initiator.HostStyle;
-import io.ashlar.simulation.workload.CloneWorkload.Focus;
 import io.ashlar.simulation.world.SimControlLog;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimNetwork;
@@ -39,7 +37,7 @@ public enum Scenario {
                                     20 * SimWorld.MILLI,
                                     500 * SimWorld.MILLI,
                                     SimWorld.SECOND))
-                    .withPowerCut(true)),
+                    .withEndWithPowerCut(true)),
     /** Writes that only a primary has, seen by readers, and lost with it. */
     STRANDED_WRITES(drawn -> hectic(drawn.on(3, 3, 1, 1), FaultKind.STRAND_PRIMARY)),
     /** Learners whose catch-up source dies, with short logs and slow copies. */
@@ -118,7 +116,7 @@ public enum Scenario {
                                     35 * SimWorld.SECOND,
                                     36 * SimWorld.SECOND,
                                     SimWorld.SECOND))
-                    .withFaultsFor(75 * SimWorld.SECOND)),
+                    .withFaultNanos(75 * SimWorld.SECOND)),
     /** A deposed primary whose first messages arrive long after its successor's. */
     LATE_RECONCILE(drawn -> hectic(drawn.on(5, 5, 1, 1), FaultKind.DELAY_NEW_PRIMARY)),
     /** Terms that end during reconciliation, with log tails on many nodes, on slow disks. */
@@ -126,14 +124,13 @@ public enum Scenario {
             drawn ->
                     hectic(drawn.on(3, 3, 1, 1))
                             .with(slowDisks())
-                            .with(
-                                    FaultInjector.Settings.of(
-                                            1_500 * SimWorld.MILLI,
-                                            SimWorld.SECOND,
-                                            FaultKind.STRAND_PRIMARY,
-                                            FaultKind.KILL,
-                                            FaultKind.RESTART_AT_ONCE,
-                                            FaultKind.POWER_CUT_OF_ALL)),
+                            .withFaults(
+                                    1_500 * SimWorld.MILLI,
+                                    SimWorld.SECOND,
+                                    FaultKind.STRAND_PRIMARY,
+                                    FaultKind.KILL,
+                                    FaultKind.RESTART_AT_ONCE,
+                                    FaultKind.POWER_CUT_OF_ALL),
             Scenario::shortLogs),
     /** Members that keep restarting, and catch up during writes. */
     LEARNERS(
@@ -152,7 +149,7 @@ public enum Scenario {
                             FaultKind.POWER_CUT,
                             FaultKind.POWER_CUT_OF_ALL,
                             FaultKind.STRAND_PRIMARY)
-                    .withPowerCut(true)),
+                    .withEndWithPowerCut(true)),
     /**
      * Power failures with writes that are acknowledged before their fsync, and occasional flushes.
      */
@@ -164,8 +161,8 @@ public enum Scenario {
                             FaultKind.KILL,
                             FaultKind.ISOLATE,
                             FaultKind.RESTART_AT_ONCE)
-                    .withCaches()
-                    .withPowerCut(true)),
+                    .withCached(true)
+                    .withEndWithPowerCut(true)),
     /** Disks that are lost, with restarts about that time. */
     LOST_DISKS(drawn ->
             hectic(
@@ -179,35 +176,32 @@ public enum Scenario {
     /** Disks that hang for up to half a minute while their nodes stay responsive. */
     HUNG_DISKS(drawn ->
             hectic(drawn.on(3, 3, 1, 2))
-                    .with(
-                            FaultInjector.Settings.of(
-                                    6 * SimWorld.SECOND,
-                                    10 * SimWorld.SECOND,
-                                    FaultKind.HANG_DISK,
-                                    FaultKind.KILL,
-                                    FaultKind.MOVE_OWNER))),
+                    .withFaults(
+                            6 * SimWorld.SECOND,
+                            10 * SimWorld.SECOND,
+                            FaultKind.HANG_DISK,
+                            FaultKind.KILL,
+                            FaultKind.MOVE_OWNER)),
     /** Lanes that fail alone, or for large messages only, for long enough to be detected. */
     BROKEN_LANES(drawn ->
             hectic(drawn)
-                    .with(
-                            FaultInjector.Settings.of(
-                                    3 * SimWorld.SECOND,
-                                    20 * SimWorld.SECOND,
-                                    FaultKind.BREAK_LANE,
-                                    FaultKind.RESTART_AT_ONCE,
-                                    FaultKind.MOVE_OWNER))),
+                    .withFaults(
+                            3 * SimWorld.SECOND,
+                            20 * SimWorld.SECOND,
+                            FaultKind.BREAK_LANE,
+                            FaultKind.RESTART_AT_ONCE,
+                            FaultKind.MOVE_OWNER)),
     /** Learners, and disks that reject one write and accept the next. */
     FULL_LEARNERS(
             drawn ->
                     hectic(drawn.on(3, 3, 1, 1))
                             .with(slowDisks())
-                            .with(
-                                    FaultInjector.Settings.of(
-                                            600 * SimWorld.MILLI,
-                                            SimWorld.SECOND,
-                                            FaultKind.FLICKER_ROOM,
-                                            FaultKind.KILL,
-                                            FaultKind.RESTART_AT_ONCE)),
+                            .withFaults(
+                                    600 * SimWorld.MILLI,
+                                    SimWorld.SECOND,
+                                    FaultKind.FLICKER_ROOM,
+                                    FaultKind.KILL,
+                                    FaultKind.RESTART_AT_ONCE),
             Scenario::shortLogs),
     /** Blocks that do not match their checksums, under writes to the same places. */
     BIT_ROT(drawn -> hectic(drawn.on(3, 3, 1, 1), FaultKind.FLIP_BITS, FaultKind.STALL)),
@@ -246,21 +240,18 @@ public enum Scenario {
     SLOWLY_FENCED_OWNERS(drawn ->
             hectic(drawn.on(3, 3, 1, 2))
                     .with(disksThatTakeTheirTime())
-                    .with(
-                            FaultInjector.Settings.of(
-                                    SimWorld.SECOND, SimWorld.SECOND, FaultKind.MOVE_OWNER))),
+                    .withFaults(SimWorld.SECOND, SimWorld.SECOND, FaultKind.MOVE_OWNER)),
     /** A control loop with leader changes, jobs of all kinds, and random operator actions. */
     JOBS(drawn ->
             hectic(drawn.on(5, 2, 1, 4))
-                    .with(
-                            FaultInjector.Settings.of(
-                                    SimWorld.SECOND,
-                                    3 * SimWorld.SECOND,
-                                    FaultKind.SCRUB,
-                                    FaultKind.DRAIN,
-                                    FaultKind.KILL,
-                                    FaultKind.ISOLATE,
-                                    FaultKind.FREEZE_VIEW))
+                    .withFaults(
+                            SimWorld.SECOND,
+                            3 * SimWorld.SECOND,
+                            FaultKind.SCRUB,
+                            FaultKind.DRAIN,
+                            FaultKind.KILL,
+                            FaultKind.ISOLATE,
+                            FaultKind.FREEZE_VIEW)
                     .with(late(drawn.log()))),
     /** Requests that arrive in a later term than they were sent to. */
     LATE_REQUESTS(drawn -> hectic(drawn.on(3, 2, 1, 1), FaultKind.LATE_REQUEST)),
@@ -269,18 +260,19 @@ public enum Scenario {
      * its bound.
      */
     BLIND_HAND_OVER(
-            drawn -> hectic(drawn.on(3, 2, 1, 1), FaultKind.HAND_OVER_BLIND).withDrift(0.045),
+            drawn ->
+                    hectic(drawn.on(3, 2, 1, 1), FaultKind.HAND_OVER_BLIND)
+                            .withClockDriftMax(0.045),
             Scenario::restless),
     /** Targets that come and go, while the control log is late. */
     FLICKERING_TARGETS(
             drawn ->
                     hectic(drawn.on(4, 2, 1, 2), FaultKind.FLICKER_TARGETS, FaultKind.MOVE_TARGETS)
-                            .with(
-                                    FaultInjector.Settings.of(
-                                            SimWorld.SECOND,
-                                            SimWorld.SECOND,
-                                            FaultKind.FLICKER_TARGETS,
-                                            FaultKind.MOVE_TARGETS))
+                            .withFaults(
+                                    SimWorld.SECOND,
+                                    SimWorld.SECOND,
+                                    FaultKind.FLICKER_TARGETS,
+                                    FaultKind.MOVE_TARGETS)
                             .with(late(drawn.log())),
             Scenario::restless),
     /** Replicas that are dropped while primaries with stale views fetch intact copies. */
@@ -311,7 +303,7 @@ public enum Scenario {
                                     FaultKind.CUT_ONE_WAY,
                                     FaultKind.KILL,
                                     FaultKind.FAIL_DISK)
-                            .withReaders(),
+                            .withWatched(true),
             Scenario::restless),
     /** Secondaries that are removed without notice while they still hold read leases. */
     BLIND_BACKUP(
@@ -322,12 +314,12 @@ public enum Scenario {
                                     FaultKind.ISOLATE_PAIR_BLIND,
                                     FaultKind.HAND_OVER_BESIDE_BLIND_BACKUP,
                                     FaultKind.MOVE_OWNER)
-                            .withReaders(),
+                            .withWatched(true),
             Scenario::restless),
     /** Uncommitted writes at secondaries that serve local reads. */
     UNDECIDED_READS(drawn ->
             hectic(drawn.on(3, 3, 1, 1), FaultKind.STRAND_PRIMARY, FaultKind.MOVE_OWNER)
-                    .withReaders()),
+                    .withWatched(true)),
     /** A process that starts with a view from before it became a member. */
     NEW_MEMBERS(
             drawn -> hectic(drawn.on(4, 2, 1, 1), FaultKind.RESTART_WITH_NEW_MEMBER),
@@ -335,22 +327,20 @@ public enum Scenario {
     /** Owners that restart so fast that the answers to the former process meet the next. */
     RESTARTED_OWNERS(drawn ->
             hectic(drawn.on(3, 2, 1, 1))
-                    .with(
-                            FaultInjector.Settings.of(
-                                    700 * SimWorld.MILLI,
-                                    2 * SimWorld.SECOND,
-                                    FaultKind.RESTART_AT_ONCE,
-                                    FaultKind.STALL,
-                                    FaultKind.MOVE_OWNER))),
+                    .withFaults(
+                            700 * SimWorld.MILLI,
+                            2 * SimWorld.SECOND,
+                            FaultKind.RESTART_AT_ONCE,
+                            FaultKind.STALL,
+                            FaultKind.MOVE_OWNER)),
     /** A deposed owner's requests arrive late at a primary with a stale view, during aborts. */
     STALLED_OWNERS(drawn ->
             impatient(drawn, HostStyle.NVME_WITH_ABORT)
-                    .with(
-                            FaultInjector.Settings.of(
-                                    SimWorld.SECOND,
-                                    SimWorld.SECOND,
-                                    FaultKind.STALL_DEPOSED_OWNER,
-                                    FaultKind.CUT_HOST))),
+                    .withFaults(
+                            SimWorld.SECOND,
+                            SimWorld.SECOND,
+                            FaultKind.STALL_DEPOSED_OWNER,
+                            FaultKind.CUT_HOST)),
     /** Hosts that fail over from paused nodes, while volumes move. */
     LEFT_NODES(drawn -> roaming(drawn, HostStyle.NVME, 4 * SimWorld.SECOND, FaultKind.LEAVE_NODE)),
     /** As above, with hosts that abort first. */
@@ -420,26 +410,25 @@ public enum Scenario {
                     .under(
                             drawn.load()
                                     .busy(6, 20 * SimWorld.MILLI, 0.8, SimWorld.SECOND)
-                                    .photographed())
-                    .with(
-                            FaultInjector.Settings.of(
-                                    900 * SimWorld.MILLI,
-                                    2 * SimWorld.SECOND,
-                                    FaultKind.FREEZE_VIEW,
-                                    FaultKind.MOVE_OWNER,
-                                    FaultKind.MOVE_PLANNED,
-                                    FaultKind.STALL,
-                                    FaultKind.STALL_OWNER,
-                                    FaultKind.PAUSE,
-                                    FaultKind.KILL,
-                                    FaultKind.PREFER_ANOTHER))
+                                    .withSnapshots(true))
+                    .withFaults(
+                            900 * SimWorld.MILLI,
+                            2 * SimWorld.SECOND,
+                            FaultKind.FREEZE_VIEW,
+                            FaultKind.MOVE_OWNER,
+                            FaultKind.MOVE_PLANNED,
+                            FaultKind.STALL,
+                            FaultKind.STALL_OWNER,
+                            FaultKind.PAUSE,
+                            FaultKind.KILL,
+                            FaultKind.PREFER_ANOTHER)
                     .with(late(drawn.log()))),
     /** Volumes that move between pools under writes, with delays and failures. */
     CHANGED_POOLS(Scenario::changedPools),
     /** As above, with snapshots. */
     CHANGED_POOLS_OF_SNAPSHOTS(drawn -> {
         Options changed = changedPools(drawn);
-        return changed.under(changed.load().photographed());
+        return changed.under(changed.load().withSnapshots(true));
     }),
     /** Snapshots that come and go under reads that take long now and then. */
     SLOW_READS(drawn ->
@@ -447,50 +436,44 @@ public enum Scenario {
                     .under(
                             drawn.load()
                                     .busy(8, 10 * SimWorld.MILLI, 0.4, 3 * SimWorld.SECOND)
-                                    .photographed())
+                                    .withSnapshots(true))
                     .with(disksThatTakeTheirTime())
-                    .with(
-                            FaultInjector.Settings.of(
-                                    4 * SimWorld.SECOND, SimWorld.SECOND, FaultKind.MOVE_OWNER))),
+                    .withFaults(4 * SimWorld.SECOND, SimWorld.SECOND, FaultKind.MOVE_OWNER)),
     /** Clones, clones of clones, and rollbacks, over members that come and go, on short logs. */
     GRAFTS(
             drawn ->
                     drawn.on(4, 2, 1, 2)
-                            .under(drawn.load().comparing(1, 0).grafted())
-                            .with(
-                                    FaultInjector.Settings.of(
-                                            900 * SimWorld.MILLI,
-                                            2 * SimWorld.SECOND,
-                                            FaultKind.KILL,
-                                            FaultKind.RESTART_AT_ONCE,
-                                            FaultKind.MOVE_TARGETS,
-                                            FaultKind.PREFER_ANOTHER,
-                                            FaultKind.FREEZE_VIEW,
-                                            FaultKind.STALL,
-                                            FaultKind.PAUSE))
+                            .under(drawn.load().comparing(1, 0).withGrafts(true))
+                            .withFaults(
+                                    900 * SimWorld.MILLI,
+                                    2 * SimWorld.SECOND,
+                                    FaultKind.KILL,
+                                    FaultKind.RESTART_AT_ONCE,
+                                    FaultKind.MOVE_TARGETS,
+                                    FaultKind.PREFER_ANOTHER,
+                                    FaultKind.FREEZE_VIEW,
+                                    FaultKind.STALL,
+                                    FaultKind.PAUSE)
                             .with(late(drawn.log())),
             Scenario::shortLogs),
     /** Clones that are flattened while writes to them are lost with their primary. */
     STRANDED_GRAFTS(drawn ->
             drawn.on(4, 2, 1, 1)
-                    .under(drawn.load().comparing(1, 0).grafted())
-                    .with(
-                            FaultInjector.Settings.of(
-                                    500 * SimWorld.MILLI,
-                                    500 * SimWorld.MILLI,
-                                    FaultKind.STRAND_PRIMARY))),
+                    .under(drawn.load().comparing(1, 0).withGrafts(true))
+                    .withFaults(
+                            500 * SimWorld.MILLI, 500 * SimWorld.MILLI, FaultKind.STRAND_PRIMARY)),
     /** As above, with hosts that abort first. */
     ABORTING_HOSTS(drawn -> impatient(drawn, HostStyle.NVME_WITH_ABORT)),
     /** Two hosts that preempt each other, while owners move and die and commands are late. */
-    FOUGHT_OVER(drawn -> rightsThatChange(drawn, drawn.load().foughtOver())),
+    FOUGHT_OVER(drawn -> rightsThatChange(drawn, drawn.load().withRivals(true))),
     /** Two hosts that take turns write-protecting a volume, under the same faults. */
-    KEPT(drawn -> rightsThatChange(drawn, drawn.load().kept())),
+    KEPT(drawn -> rightsThatChange(drawn, drawn.load().withKeepers(true))),
     /** Splits, under the random faults and workloads of {@link #ANYTHING}. */
     SPLITS(Scenario::splitting),
     /** Splits of pools between which volumes with snapshots move. */
     SPLITS_OF_CHANGED_POOLS(drawn -> {
         Options changed = splitting(changedPools(drawn));
-        return changed.under(changed.load().photographed());
+        return changed.under(changed.load().withSnapshots(true));
     }),
     /** Splits with writes that are acknowledged before their fsync, and power failures. */
     SPLITS_OF_CACHED_WRITES(drawn -> splitting(CACHED_WRITES.options.apply(drawn))),
@@ -498,20 +481,19 @@ public enum Scenario {
     BLIND_SPLITS(
             drawn -> {
                 Options busy = hectic(drawn.on(4, 2, 1, 1));
-                return busy.under(busy.load().ofChunks(4))
-                        .with(
-                                FaultInjector.Settings.of(
-                                        3 * SimWorld.SECOND,
-                                        4 * SimWorld.SECOND,
-                                        FaultKind.SPLIT_BESIDE_BLIND_NODE,
-                                        FaultKind.MOVE_TARGETS,
-                                        FaultKind.PREFER_ANOTHER,
-                                        FaultKind.KILL))
+                return busy.under(busy.load().withChunksPerVolume(4))
+                        .withFaults(
+                                3 * SimWorld.SECOND,
+                                4 * SimWorld.SECOND,
+                                FaultKind.SPLIT_BESIDE_BLIND_NODE,
+                                FaultKind.MOVE_TARGETS,
+                                FaultKind.PREFER_ANOTHER,
+                                FaultKind.KILL)
                         .with(late(drawn.log()));
             },
             Scenario::restless),
     /** A volume is moved from host to host, while views lag and writes are slow. */
-    REMAPPED(drawn -> rightsThatChange(drawn, drawn.load().remapped())),
+    REMAPPED(drawn -> rightsThatChange(drawn, drawn.load().withRemaps(true))),
     /** Volumes that are filled from a failing base, while members and primaries change. */
     RESTORES(drawn -> drawn.on(4, 2, 1, 2).under(drawn.load().comparing(1, 0).restoring())),
     /** Fills that end while writes to their volumes are lost with their primary. */
@@ -530,7 +512,7 @@ public enum Scenario {
                                     100 * SimWorld.MILLI,
                                     SimDisk.Flaw.NONE))),
     /** Flattens of clones whose writes are acknowledged before their fsync. */
-    CACHED_FLATTENS(drawn -> flattens(drawn, FaultKind.POWER_CUT_OF_ALL).withCaches()),
+    CACHED_FLATTENS(drawn -> flattens(drawn, FaultKind.POWER_CUT_OF_ALL).withCached(true)),
     /** Two servers and a witness, under the random faults of {@link #ANYTHING}. */
     TWO_SERVERS(drawn ->
             withLayout(drawn, Options.Cluster.twoServers(drawn.cluster().devicesPerNode(), 4))),
@@ -538,7 +520,7 @@ public enum Scenario {
     /** Two sites of two or three servers and a witness, likewise, with readers in both. */
     TWO_SITES(drawn ->
             withLayout(drawn, Options.Cluster.twoSites(drawn.cluster().inSyncMin() + 1, 2))
-                    .withReaders()),
+                    .withWatched(true)),
 
     /** A witness, two sites or classes, with the checks of health, background work and space. */
     CHECKED_LAYOUTS(drawn -> drawn),
@@ -584,11 +566,9 @@ public enum Scenario {
                                     2))
                     .under(drawn.load().busy(1, SimWorld.SECOND, 0.5, SimWorld.SECOND))
                     .with(drawn.faults().with(EnumSet.of(FaultKind.KILL)))
-                    .with(
-                            new Options.Operation(
-                                    FormatVersion.NEWEST.number(), true, false, true, false, true))
-                    .withPowerCut(false)
-                    .withFaultsFor(3 * SimWorld.SECOND)),
+                    .with(Options.Operation.ENCODING.withChecksPromises(true))
+                    .withEndWithPowerCut(false)
+                    .withFaultNanos(3 * SimWorld.SECOND)),
     /** Fragments that move for drains and lost disks, and rot, while groups split and views lag. */
     MOVED_STRIPES(drawn ->
             encoding(
@@ -654,21 +634,21 @@ public enum Scenario {
         }
         boolean hasRivals = isRandom && seed % RUNS_PER_RIVALRY == 0;
         if (isRandom && seed % RUNS_PER_PHOTOGRAPHER == 1) {
-            drawn = drawn.under(drawn.load().photographed());
+            drawn = drawn.under(drawn.load().withSnapshots(true));
         }
         if (isRandom && seed % RUNS_PER_PHOTOGRAPHER == 2) {
-            drawn = drawn.withReaders();
+            drawn = drawn.withWatched(true);
         }
         if (isRandom && seed % RUNS_PER_GRAFTER == 2) {
-            drawn = drawn.under(drawn.load().grafted());
+            drawn = drawn.under(drawn.load().withGrafts(true));
         }
         if (isRandom && seed % RUNS_PER_RESTORES == 7) {
             drawn = drawn.under(drawn.load().restoring());
         }
         if (isRandom && seed % RUNS_PER_LIMITS == 1) {
-            drawn = drawn.withLimits();
+            drawn = drawn.withLimited(true);
         }
-        return hasRivals ? drawn.under(drawn.load().foughtOver()) : drawn;
+        return hasRivals ? drawn.under(drawn.load().withRivals(true)) : drawn;
     }
 
     /** The limits of its groups. */
@@ -677,28 +657,23 @@ public enum Scenario {
     }
 
     private static Options withLayout(Options drawn, Options.Cluster shape) {
-        return drawn.on(shape)
-                .with(
-                        new Options.Operation(
-                                FormatVersion.NEWEST.number(), true, false, false, false, false));
+        return drawn.on(shape).with(Options.Operation.HEALING);
     }
 
     /** Adds splits to the faults, and enough chunks for the children to have some. */
     private static Options splitting(Options drawn) {
         EnumSet<FaultKind> kinds = EnumSet.of(FaultKind.SPLIT, FaultKind.SPLIT_BESIDE_BLIND_NODE);
         kinds.addAll(drawn.faults().kinds());
-        return drawn.under(drawn.load().ofChunks(4)).with(drawn.faults().with(kinds));
+        return drawn.under(drawn.load().withChunksPerVolume(4)).with(drawn.faults().with(kinds));
     }
 
     /** The clone workload and snapshots provide frozen layers, which the hosts keep overwriting. */
     private static Options encoding(Options drawn, int nodes, FaultInjector.Settings faults) {
         return drawn.on(nodes, 3, 1, 2)
-                .under(drawn.load().grafted().photographed())
+                .under(drawn.load().withGrafts(true).withSnapshots(true))
                 .with(faults)
-                .with(
-                        new Options.Operation(
-                                FormatVersion.NEWEST.number(), true, false, true, false, false))
-                .withFaultsFor(2 * drawn.faultNanos());
+                .with(Options.Operation.ENCODING)
+                .withFaultNanos(2 * drawn.faultNanos());
     }
 
     private static Options flattens(Options drawn, FaultKind fault) {
@@ -708,7 +683,7 @@ public enum Scenario {
                                 .busy(1, SimWorld.SECOND, 0.5, SimWorld.SECOND)
                                 .comparing(1, 0)
                                 .flattening())
-                .with(FaultInjector.Settings.of(4 * SimWorld.SECOND, SimWorld.SECOND, fault));
+                .withFaults(4 * SimWorld.SECOND, SimWorld.SECOND, fault);
     }
 
     private static Options rightsThatChange(Options drawn, Options.Load load) {
@@ -716,19 +691,18 @@ public enum Scenario {
                 .under(
                         load.from(HostStyle.MULTIPATH)
                                 .busy(1, 200 * SimWorld.MILLI, 0.5, SimWorld.SECOND))
-                .with(
-                        FaultInjector.Settings.of(
-                                900 * SimWorld.MILLI,
-                                2 * SimWorld.SECOND,
-                                FaultKind.MOVE_OWNER,
-                                FaultKind.MOVE_PLANNED,
-                                FaultKind.KILL,
-                                FaultKind.RESTART_AT_ONCE,
-                                FaultKind.STALL,
-                                FaultKind.PAUSE,
-                                FaultKind.FREEZE_VIEW))
+                .withFaults(
+                        900 * SimWorld.MILLI,
+                        2 * SimWorld.SECOND,
+                        FaultKind.MOVE_OWNER,
+                        FaultKind.MOVE_PLANNED,
+                        FaultKind.KILL,
+                        FaultKind.RESTART_AT_ONCE,
+                        FaultKind.STALL,
+                        FaultKind.PAUSE,
+                        FaultKind.FREEZE_VIEW)
                 .with(late(drawn.log()))
-                .withPowerCut(false);
+                .withEndWithPowerCut(false);
     }
 
     private static Options changedPools(Options drawn) {
@@ -738,43 +712,29 @@ public enum Scenario {
                                 .busy(6, 20 * SimWorld.MILLI, 0.8, SimWorld.SECOND)
                                 // compare marks are not moved
                                 .comparing(drawn.load().hosts(), 0)
-                                .changingPools())
-                .with(
-                        FaultInjector.Settings.of(
-                                1_500 * SimWorld.MILLI,
-                                2 * SimWorld.SECOND,
-                                FaultKind.FREEZE_VIEW,
-                                FaultKind.MOVE_OWNER,
-                                FaultKind.MOVE_PLANNED,
-                                FaultKind.STALL,
-                                FaultKind.PAUSE,
-                                FaultKind.KILL,
-                                FaultKind.PREFER_ANOTHER))
+                                .withChangesPools(true))
+                .withFaults(
+                        1_500 * SimWorld.MILLI,
+                        2 * SimWorld.SECOND,
+                        FaultKind.FREEZE_VIEW,
+                        FaultKind.MOVE_OWNER,
+                        FaultKind.MOVE_PLANNED,
+                        FaultKind.STALL,
+                        FaultKind.PAUSE,
+                        FaultKind.KILL,
+                        FaultKind.PREFER_ANOTHER)
                 .with(
                         // A move ends when all groups have reported within a second.
-                        new SimControlLog.Settings(
-                                drawn.log().commitNanosMin(),
-                                drawn.log().commitNanosMax(),
-                                0.03,
-                                3 * SimWorld.SECOND,
-                                0.02,
-                                50 * SimWorld.MILLI,
-                                drawn.log().flaw()));
+                        late(drawn.log()).withLateChance(0.03).withLostChance(0.02));
     }
 
     private static Options movedReplicas(Options drawn, FaultKind... others) {
-        Options.Cluster cluster = drawn.cluster();
+
         FaultKind[] kinds = Arrays.copyOf(others, others.length + 1);
         kinds[others.length] = FaultKind.MOVE_REPLICAS;
         return hectic(drawn)
-                .on(
-                        new Options.Cluster(
-                                cluster.nodes(),
-                                3,
-                                cluster.replicas(),
-                                cluster.inSyncMin(),
-                                cluster.groups()))
-                .with(FaultInjector.Settings.of(800 * SimWorld.MILLI, 3 * SimWorld.SECOND, kinds));
+                .on(drawn.cluster().withDevicesPerNode(3))
+                .withFaults(800 * SimWorld.MILLI, 3 * SimWorld.SECOND, kinds);
     }
 
     private static ReplicationSettings restless(ReplicationSettings drawn) {
@@ -784,8 +744,7 @@ public enum Scenario {
     private static Options hectic(Options drawn, FaultKind first, FaultKind... others) {
         FaultKind[] kinds = Arrays.copyOf(others, others.length + 1);
         kinds[others.length] = first;
-        return hectic(drawn)
-                .with(FaultInjector.Settings.of(4 * SimWorld.SECOND, SimWorld.SECOND, kinds));
+        return hectic(drawn).withFaults(4 * SimWorld.SECOND, SimWorld.SECOND, kinds);
     }
 
     /** Slow disks and saturating clients. */
@@ -804,13 +763,9 @@ public enum Scenario {
     }
 
     private static SimNetwork.Settings slow(SimNetwork.Settings drawn) {
-        return new SimNetwork.Settings(
-                drawn.delayNanosMin(),
-                3 * SimWorld.MILLI,
-                0.02,
-                2 * SimWorld.SECOND,
-                drawn.codecEvery(),
-                drawn.closeFormerStreams());
+        return drawn.withDelayNanosMax(3 * SimWorld.MILLI)
+                .withSpikeChance(0.02)
+                .withSpikeNanosMax(2 * SimWorld.SECOND);
     }
 
     /** One volume on two of four nodes, so that hosts also use nodes without a replica. */
@@ -818,45 +773,28 @@ public enum Scenario {
             Options drawn, HostStyle style, long gapNanosMax, FaultKind... kinds) {
         return drawn.on(new Options.Cluster(4, 1, 2, 1, 1))
                 .under(
-                        new Options.Load(
-                                1,
-                                1,
-                                style,
-                                style,
-                                1,
-                                6,
-                                30 * SimWorld.MILLI,
-                                0.7,
-                                200 * SimWorld.MILLI,
-                                0,
-                                false,
-                                0,
-                                0,
-                                false,
-                                false,
-                                false,
-                                false,
-                                false,
-                                false,
-                                Focus.NONE))
-                .with(FaultInjector.Settings.of(gapNanosMax, 2 * SimWorld.SECOND, kinds))
-                .withPowerCut(false);
+                        Options.Load.idle()
+                                .from(style)
+                                .busy(6, 30 * SimWorld.MILLI, 0.7, 200 * SimWorld.MILLI)
+                                .withVolumes(1)
+                                .withHosts(1)
+                                .withChunksPerVolume(1))
+                .withFaults(gapNanosMax, 2 * SimWorld.SECOND, kinds)
+                .withEndWithPowerCut(false);
     }
 
     private static SimControlLog.Settings late(SimControlLog.Settings drawn) {
-        return new SimControlLog.Settings(
-                drawn.commitNanosMin(),
-                drawn.commitNanosMax(),
-                0.3,
-                3 * SimWorld.SECOND,
-                0.2,
-                50 * SimWorld.MILLI,
-                drawn.flaw());
+        return drawn.with()
+                .lateChance(0.3)
+                .lateNanosMax(3 * SimWorld.SECOND)
+                .lostChance(0.2)
+                .viewLagNanosMax(50 * SimWorld.MILLI)
+                .build();
     }
 
     private static Options impatient(Options drawn, HostStyle style, HostStyle neighbour) {
         Options options = impatient(drawn, style);
-        return options.under(options.load().comparing(2, 0).beside(neighbour));
+        return options.under(options.load().comparing(2, 0).withNeighbours(neighbour));
     }
 
     private static Options impatient(Options drawn, HostStyle style) {
@@ -865,16 +803,15 @@ public enum Scenario {
                         drawn.load()
                                 .from(style)
                                 .busy(6, 30 * SimWorld.MILLI, 0.9, 120 * SimWorld.MILLI))
-                .with(
-                        FaultInjector.Settings.of(
-                                600 * SimWorld.MILLI,
-                                3 * SimWorld.SECOND,
-                                FaultKind.CUT_HOST,
-                                FaultKind.MOVE_OWNER,
-                                FaultKind.PAUSE,
-                                FaultKind.PAUSE_IN_STEP,
-                                FaultKind.STALL,
-                                FaultKind.FREEZE_VIEW));
+                .withFaults(
+                        600 * SimWorld.MILLI,
+                        3 * SimWorld.SECOND,
+                        FaultKind.CUT_HOST,
+                        FaultKind.MOVE_OWNER,
+                        FaultKind.PAUSE,
+                        FaultKind.PAUSE_IN_STEP,
+                        FaultKind.STALL,
+                        FaultKind.FREEZE_VIEW);
     }
 
     /** Slow writes, so that much happens before they are durable. */
@@ -908,16 +845,15 @@ public enum Scenario {
                                 .from(style)
                                 .busy(4, 30 * SimWorld.MILLI, 0.9, 200 * SimWorld.MILLI)
                                 .comparing(2, 0.7))
-                .with(
-                        FaultInjector.Settings.of(
-                                900 * SimWorld.MILLI,
-                                3 * SimWorld.SECOND,
-                                FaultKind.CUT_HOST,
-                                FaultKind.MOVE_OWNER,
-                                FaultKind.MOVE_PLANNED,
-                                FaultKind.KILL,
-                                FaultKind.PAUSE,
-                                FaultKind.STALL));
+                .withFaults(
+                        900 * SimWorld.MILLI,
+                        3 * SimWorld.SECOND,
+                        FaultKind.CUT_HOST,
+                        FaultKind.MOVE_OWNER,
+                        FaultKind.MOVE_PLANNED,
+                        FaultKind.KILL,
+                        FaultKind.PAUSE,
+                        FaultKind.STALL);
     }
 
     private static Options settingBits(Options drawn) {
@@ -926,19 +862,18 @@ public enum Scenario {
                         drawn.load()
                                 .busy(4, 30 * SimWorld.MILLI, 0.8, 200 * SimWorld.MILLI)
                                 .settingBits(2, 0.6))
-                .with(
-                        FaultInjector.Settings.of(
-                                900 * SimWorld.MILLI,
-                                3 * SimWorld.SECOND,
-                                FaultKind.CUT_HOST,
-                                FaultKind.BREAK_STREAMS,
-                                FaultKind.LATE_REQUEST,
-                                FaultKind.PREFER_ANOTHER,
-                                FaultKind.MOVE_OWNER,
-                                FaultKind.MOVE_PLANNED,
-                                FaultKind.KILL,
-                                FaultKind.PAUSE,
-                                FaultKind.STALL));
+                .withFaults(
+                        900 * SimWorld.MILLI,
+                        3 * SimWorld.SECOND,
+                        FaultKind.CUT_HOST,
+                        FaultKind.BREAK_STREAMS,
+                        FaultKind.LATE_REQUEST,
+                        FaultKind.PREFER_ANOTHER,
+                        FaultKind.MOVE_OWNER,
+                        FaultKind.MOVE_PLANNED,
+                        FaultKind.KILL,
+                        FaultKind.PAUSE,
+                        FaultKind.STALL);
     }
 
     private static ReplicationSettings longLogs(ReplicationSettings drawn) {

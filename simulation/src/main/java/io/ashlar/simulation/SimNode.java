@@ -46,7 +46,11 @@ final class SimNode {
             SimMetadata metadata,
             NodeProgram.Running program,
             List<ChunkDevice> devices,
-            @Nullable SimulatedOwner owner) {}
+            @Nullable SimulatedOwner owner) {
+        NodeId node() {
+            return process.id().node();
+        }
+    }
 
     private final SimulatedCluster cluster;
     private final NodeId id;
@@ -245,7 +249,7 @@ final class SimNode {
                     .start();
         }
         life = new Life(process, metadata, program, devices, owner);
-        new Registration(process, metadata, record, build, devices).begin();
+        new Registration(life, record, build).begin();
     }
 
     /** Keeps this process and its working devices registered in the control state. */
@@ -257,17 +261,12 @@ final class SimNode {
         private final List<ChunkDevice> devices;
         private boolean asked;
 
-        Registration(
-                SimProcess process,
-                SimMetadata metadata,
-                NodeRecord record,
-                Build build,
-                List<ChunkDevice> devices) {
+        Registration(Life started, NodeRecord record, Build build) {
             this.build = build;
-            this.shard = process.shard("registration");
-            this.metadata = metadata;
+            this.shard = started.process.shard("registration");
+            this.metadata = started.metadata;
             this.record = record;
-            this.devices = List.copyOf(devices);
+            this.devices = List.copyOf(started.devices);
         }
 
         void begin() {

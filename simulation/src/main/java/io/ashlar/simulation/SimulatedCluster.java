@@ -6,10 +6,8 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.ReservationType;
-import io.ashlar.iscsi.session.TargetContext;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.Member;
-import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.model.Command;
@@ -27,6 +25,7 @@ import io.ashlar.replication.coding.StripeMap;
 import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.simulation.faults.FaultInjector;
 import io.ashlar.simulation.faults.FaultTarget;
+import io.ashlar.simulation.faults.Replanner;
 import io.ashlar.simulation.promises.Testbed;
 import io.ashlar.simulation.space.SmallDisks;
 import io.ashlar.simulation.workload.CloneWorkload;
@@ -39,6 +38,7 @@ import io.ashlar.simulation.workload.RemappedHost;
 import io.ashlar.simulation.workload.Remapper;
 import io.ashlar.simulation.workload.Rival;
 import io.ashlar.simulation.workload.Rivalry;
+import io.ashlar.simulation.workload.RovingHost;
 import io.ashlar.simulation.workload.SimulatedHost;
 import io.ashlar.simulation.workload.SimulatedOwner;
 import io.ashlar.simulation.workload.SnapshotWorkload;
@@ -47,13 +47,16 @@ import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimWorld;
-import io.ashlar.volume.VolumeService;
+import io.ashlar.volume.service.VolumeNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -93,9 +96,7 @@ public final class SimulatedCluster
     private final List<VolumeId> volumes;
     private final List<Region> regions;
     private final List<SimulatedHost> hosts = new ArrayList<>();
-    private final List<Rival> rivals = new ArrayList<>();
-    private final List<Keeper> keepers = new ArrayList<>();
-    private final List<RemappedHost> remappedHosts = new ArrayList<>();
+    private final List<RovingHost> rovingHosts = new ArrayList<>();
     private @Nullable Remapper remapper;
     private @Nullable SnapshotWorkload photographer;
     private @Nullable CloneWorkload grafter;
@@ -122,7 +123,7 @@ public final class SimulatedCluster
         this.program = program;
         this.network = new SimNetwork(world, options.network());
         this.log = new SimControlLog(world, network, options.log());
-        this.replanner = new Replanner(this, world.random().split());
+        this.replanner = new Replanner(world, this);
         this.faults = new FaultInjector(world, this, options.faults());
         this.smallDisks = options.operation().hasSmallDisks() ? SpaceView.smallDisks(this) : null;
         for (int i = 1; i <= options.cluster().nodes(); i++) {
@@ -162,7 +163,6 @@ public final class SimulatedCluster
                 hosts.add(
                         new SimulatedHost(
                                 network,
-                                world,
                                 new NodeId(FIRST_HOST_ID + i),
                                 this,
                                 ledger,
@@ -194,7 +194,7 @@ public final class SimulatedCluster
             grafter.start();
         }
         if (options.load().changesPools()) {
-            poolChanger = new PoolChanger(world, this::movableVolumes, log::newest, log::applyNow);
+            poolChanger = new PoolChanger(world, this::movableVolumes, log);
             poolChanger.start();
         }
         if (options.operation().encodes()) {
@@ -235,11 +235,8 @@ public final class SimulatedCluster
                 world.random().chance(0.5)
                         ? ReservationType.EXCLUSIVE_ACCESS_REGISTRANTS_ONLY
                         : ReservationType.WRITE_EXCLUSIVE_REGISTRANTS_ONLY;
-        for (int i = 0; i < 2; i++) {
-            NodeId id = new NodeId(FIRST_RIVAL_ID + i);
-            rivals.add(new Rival(network, world, id, this, volume, rivalry, type));
-        }
-        rivals.forEach(Rival::start);
+        startRoving(
+                pair(FIRST_RIVAL_ID), id -> new Rival(network, id, this, volume, rivalry, type));
     }
 
     private void startKeepers() {
@@ -248,11 +245,7 @@ public final class SimulatedCluster
             return;
         }
         Custody custody = new Custody(world);
-        for (int i = 0; i < 2; i++) {
-            NodeId id = new NodeId(FIRST_KEEPER_ID + i);
-            keepers.add(new Keeper(network, world, id, this, volume, custody));
-        }
-        keepers.forEach(Keeper::start);
+        startRoving(pair(FIRST_KEEPER_ID), id -> new Keeper(network, id, this, volume, custody));
     }
 
     private void startRemapper() {
@@ -260,25 +253,33 @@ public final class SimulatedCluster
         if (volume == null) {
             return;
         }
-        List<NodeId> ids =
-                List.of(new NodeId(FIRST_REMAPPED_ID), new NodeId(FIRST_REMAPPED_ID + 1));
+        List<NodeId> ids = pair(FIRST_REMAPPED_ID);
         Remapper operator = new Remapper(world, log, volume, ids, this::fencingEndpoint);
         operator.start();
-        for (NodeId id : ids) {
-            remappedHosts.add(new RemappedHost(network, world, id, this, volume, operator));
-        }
-        remappedHosts.forEach(RemappedHost::start);
+        startRoving(ids, id -> new RemappedHost(network, id, this, volume, operator));
         remapper = operator;
     }
 
+    private static List<NodeId> pair(int firstId) {
+        return List.of(new NodeId(firstId), new NodeId(firstId + 1));
+    }
+
+    private void startRoving(List<NodeId> ids, Function<NodeId, RovingHost> host) {
+        List<RovingHost> created = ids.stream().map(host).toList();
+        rovingHosts.addAll(created);
+        created.forEach(RovingHost::start);
+    }
+
     private Optional<Remapper.Endpoint> fencingEndpoint() {
-        SimNode.Life life = randomLife();
-        return life == null
-                ? Optional.empty()
-                : life.program()
-                        .fencing()
-                        .map(fencing ->
-                                new Remapper.Endpoint(fencing, life.process().shard("remapper")));
+        return onRandomNode((life, node) ->
+                new Remapper.Endpoint(node.fencing(), life.process().shard("remapper")));
+    }
+
+    /** Empty if no node is up, or the program serves no volumes. */
+    private <T> Optional<T> onRandomNode(BiFunction<SimNode.Life, VolumeNode, T> access) {
+        return Optional.ofNullable(randomLife())
+                .flatMap(life ->
+                        life.program().volumes().map(layer -> access.apply(life, layer.node())));
     }
 
     /** The process of a random node that is up; null if none is. */
@@ -291,11 +292,12 @@ public final class SimulatedCluster
     @Override
     public SimulatedHost.@Nullable Target at(NodeId node) {
         SimNode.Life life = simNode(node).life();
-        VolumeService service = life == null ? null : life.program().volumes().orElse(null);
-        TargetContext iscsi = life == null ? null : life.program().iscsi().orElse(null);
-        return life == null || simNode(node).isWitness() || service == null || iscsi == null
+        return life == null || simNode(node).isWitness()
                 ? null
-                : new SimulatedHost.Target(life.process(), service, iscsi);
+                : life.program()
+                        .volumes()
+                        .map(layer -> new SimulatedHost.Target(life.process(), layer.iscsi()))
+                        .orElse(null);
     }
 
     @Override
@@ -305,17 +307,12 @@ public final class SimulatedCluster
 
     @Override
     public SnapshotWorkload.@Nullable Access access() {
-        SimNode.Life life = randomLife();
-        return life == null
-                ? null
-                : life.program()
-                        .snapshots()
-                        .map(snapshots ->
-                                new SnapshotWorkload.Access(
-                                        snapshots,
-                                        life.program().groups(),
-                                        life.process().shard("photographer")))
-                        .orElse(null);
+        return onRandomNode((life, node) ->
+                        new SnapshotWorkload.Access(
+                                node.snapshots(),
+                                life.program().groups(),
+                                life.process().shard("photographer")))
+                .orElse(null);
     }
 
     @Override
@@ -552,6 +549,11 @@ public final class SimulatedCluster
         return log;
     }
 
+    @Override
+    public Replanner planner() {
+        return replanner;
+    }
+
     public FaultInjector faults() {
         return faults;
     }
@@ -604,6 +606,15 @@ public final class SimulatedCluster
         return nodes.values();
     }
 
+    /** The processes of the nodes that are up. */
+    List<SimNode.Life> lives() {
+        return nodes.values().stream().map(SimNode::life).filter(Objects::nonNull).toList();
+    }
+
+    Stream<SimulatedOwner> owners() {
+        return lives().stream().map(SimNode.Life::owner).filter(Objects::nonNull);
+    }
+
     @Override
     public List<SimDisk> disksOf(NodeId node) {
         return simNode(node).disks();
@@ -642,7 +653,7 @@ public final class SimulatedCluster
     }
 
     SimNode simNode(NodeId id) {
-        return java.util.Objects.requireNonNull(nodes.get(id), "a node of this cluster");
+        return Objects.requireNonNull(nodes.get(id), "a node of this cluster");
     }
 
     @Nullable SimDisk disk(DeviceId id) {
@@ -703,13 +714,10 @@ public final class SimulatedCluster
 
     @Override
     public Optional<NodeId> teacher() {
-        for (SimNode node : nodes.values()) {
-            SimNode.Life life = node.life();
-            if (life != null && life.program().isTeaching()) {
-                return Optional.of(node.id());
-            }
-        }
-        return Optional.empty();
+        return lives().stream()
+                .filter(life -> life.program().isTeaching())
+                .map(SimNode.Life::node)
+                .findFirst();
     }
 
     @Override
@@ -731,11 +739,7 @@ public final class SimulatedCluster
         SimNode host = simNode(node);
         host.disks().forEach(invariants::reloaded);
         host.start();
-        SimNode.Life life = host.life();
-        SimulatedOwner owner = life == null ? null : life.owner();
-        if (owner != null && !working) {
-            owner.stopWork();
-        }
+        owners().forEach(owner -> owner.setWorking(working));
     }
 
     @Override
@@ -782,24 +786,16 @@ public final class SimulatedCluster
     public void planMove(VolumeId volume, NodeId to) {
         VolumeRecord record = log.newest().volumes().get(volume);
         SimNode.Life life = record == null ? null : simNode(record.owner().node()).life();
-        if (life != null) {
-            life.program().move(volume, to);
+        if (life != null
+                && life.program().volumes().orElse(null) instanceof NodeProgram.Volumes layer) {
+            layer.node()
+                    .moves()
+                    .move(
+                            volume,
+                            to,
+                            life.process().shard("moves"),
+                            result -> world.trace("%s to %s: %s", volume, to, result));
         }
-    }
-
-    @Override
-    public void preferAnotherPrimary() {
-        replanner.preferAnother();
-    }
-
-    @Override
-    public void split() {
-        replanner.split();
-    }
-
-    @Override
-    public void changeReplicas() {
-        replanner.changeReplicas();
     }
 
     @Override
@@ -813,28 +809,8 @@ public final class SimulatedCluster
     }
 
     @Override
-    public void moveTargets() {
-        replanner.move();
-    }
-
-    @Override
-    public void moveTargetsAndBack(long afterNanos) {
-        replanner.moveAndBack(afterNanos);
-    }
-
-    @Override
     public void moveReplicas(NodeId node) {
         simNode(node).moveReplicas();
-    }
-
-    @Override
-    public void drain(NodeId node) {
-        replanner.setAdminState(node, NodeRecord.AdminState.DRAINING);
-    }
-
-    @Override
-    public void undrain(NodeId node) {
-        replanner.setAdminState(node, NodeRecord.AdminState.ACTIVE);
     }
 
     @Override
@@ -857,26 +833,9 @@ public final class SimulatedCluster
         world.random().pick(simNode(node).disks()).flipBits();
     }
 
-    @Override
-    public void scrub() {
-        startScrub();
-    }
-
-    /** Starts a scrub and returns its job id. */
-    long startScrub() {
-        return replanner.scrub();
-    }
-
-    @Override
-    public void disturbJobs() {
-        replanner.disturbJobs();
-    }
-
     /** The scrub status of all groups, from their primaries. */
     Stream<ScrubStatus> scrubs() {
-        return nodes.values().stream()
-                .map(SimNode::life)
-                .filter(java.util.Objects::nonNull)
+        return lives().stream()
                 .flatMap(life -> life.program().scrubs().stream())
                 .flatMap(List::stream);
     }
@@ -1041,19 +1000,9 @@ public final class SimulatedCluster
 
     public void setWorking(boolean working) {
         this.working = working;
-        for (SimNode node : nodes.values()) {
-            SimNode.Life life = node.life();
-            SimulatedOwner owner = life == null ? null : life.owner();
-            if (owner != null && working) {
-                owner.startWork();
-            } else if (owner != null) {
-                owner.stopWork();
-            }
-        }
+        owners().forEach(owner -> owner.setWorking(working));
         hosts.forEach(host -> host.setWorking(working));
-        rivals.forEach(rival -> rival.setWorking(working));
-        keepers.forEach(keeper -> keeper.setWorking(working));
-        remappedHosts.forEach(host -> host.setWorking(working));
+        rovingHosts.forEach(host -> host.setWorking(working));
         photographer().ifPresent(operator -> operator.setWorking(working));
         grafter().ifPresent(operator -> operator.setWorking(working));
     }

@@ -38,6 +38,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -185,30 +186,26 @@ final class StripeInvariants {
     }
 
     private void checkHolders(ControlState state, PgConfig config, Set<DeviceId> devices) {
+        Predicate<Fragment> isHeld = each -> each.isMissing() || devices.contains(each.device());
         for (SimDisk member : disksOf(config)) {
-            mapsOf(member, config.id())
-                    .forEach((chunk, map) -> {
-                        VolumeRecord volume = state.volumes().get(chunk.volume());
-                        if (volume != null
-                                && volume.pool() == config.id().pool()
-                                && map.stripes().stream()
-                                        .anyMatch(stripe ->
-                                                !stripe.fragments().stream()
-                                                                .allMatch(each ->
-                                                                        each.isMissing()
-                                                                                || devices.contains(
-                                                                                        each
-                                                                                                .device()))
-                                                        && !isRemnant(
-                                                                state, config, chunk, stripe))) {
-                            throw new Violation(
-                                    "E4",
-                                    chunk
-                                            + " on "
-                                            + member.node()
-                                            + " has a fragment on a device that is no holder any more");
-                        }
-                    });
+            for (var map : mapsOf(member, config.id()).entrySet()) {
+                ChunkId chunk = map.getKey();
+                VolumeRecord volume = state.volumes().get(chunk.volume());
+                if (volume == null || volume.pool() != config.id().pool()) {
+                    continue;
+                }
+                for (Stripe stripe : map.getValue().stripes()) {
+                    if (!stripe.fragments().stream().allMatch(isHeld)
+                            && !isRemnant(state, config, chunk, stripe)) {
+                        throw new Violation(
+                                "E4",
+                                chunk
+                                        + " on "
+                                        + member.node()
+                                        + " has a fragment on a device that is no holder any more");
+                    }
+                }
+            }
         }
     }
 

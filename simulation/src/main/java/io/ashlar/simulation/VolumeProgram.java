@@ -1,35 +1,22 @@
 package io.ashlar.simulation;
 
 import io.ashlar.chunkstore.ChunkDevice;
-import io.ashlar.common.DeviceId;
-import io.ashlar.common.NodeId;
-import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
-import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.iscsi.login.LoginLimits;
 import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.iscsi.session.SessionLimits;
 import io.ashlar.iscsi.session.SessionRegistry;
 import io.ashlar.iscsi.session.TargetContext;
-import io.ashlar.metadata.planning.Links;
-import io.ashlar.replication.BlockGroups;
-import io.ashlar.replication.Connectivity;
-import io.ashlar.replication.ScrubStatus;
 import io.ashlar.simulation.world.SimMetadata;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimTransport;
-import io.ashlar.volume.FenceCertificate;
-import io.ashlar.volume.HostFencing;
-import io.ashlar.volume.VolumeMoves;
 import io.ashlar.volume.VolumeService;
 import io.ashlar.volume.VolumeSettings;
-import io.ashlar.volume.VolumeSnapshots;
 import io.ashlar.volume.memory.MemoryBudget;
 import io.ashlar.volume.rules.FenceRules;
 import io.ashlar.volume.service.VolumeNode;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -75,7 +62,8 @@ public final class VolumeProgram implements NodeProgram {
             List<ChunkDevice> devices,
             Consumer<String> fatal) {
         List<Shard> loops = ReplicationProgram.loops(process);
-        Running groups = replication.start(process, transport, metadata, devices, loops, fatal);
+        ReplicationProgram.RunningGroups groups =
+                replication.start(process, transport, metadata, devices, loops, fatal);
         VolumeNode volumes =
                 new VolumeNode(
                         process.id(),
@@ -87,7 +75,7 @@ public final class VolumeProgram implements NodeProgram {
                         groups.groups(),
                         metadata,
                         () -> ClusterKeys.NONE, // no host here has a secret
-                        (Connectivity) groups.groups(),
+                        groups.node(),
                         groups::links,
                         () -> 100, // no simulated host queries free space
                         VolumeSettings.defaults(),
@@ -104,100 +92,6 @@ public final class VolumeProgram implements NodeProgram {
                         byte[]::new, // no host here has a secret
                         () -> 0, // no simulated host queries the time
                         sessionRules);
-        return new RunningVolumes(process, groups, volumes, service, target);
-    }
-
-    private record RunningVolumes(
-            SimProcess process,
-            Running below,
-            VolumeNode node,
-            VolumeService service,
-            TargetContext target)
-            implements Running {
-        @Override
-        public void begin() {
-            below.begin();
-            node.start();
-        }
-
-        @Override
-        public BlockGroups groups() {
-            return below.groups();
-        }
-
-        @Override
-        public Optional<VolumeService> volumes() {
-            return Optional.of(service);
-        }
-
-        @Override
-        public Optional<TargetContext> iscsi() {
-            return Optional.of(target);
-        }
-
-        @Override
-        public Optional<VolumeSnapshots> snapshots() {
-            return Optional.of(node.snapshots());
-        }
-
-        @Override
-        public Optional<HostFencing> fencing() {
-            return Optional.of(node.fencing());
-        }
-
-        @Override
-        public Optional<VolumeMoves> moves() {
-            return Optional.of(node.moves());
-        }
-
-        @Override
-        public void move(VolumeId volume, NodeId to) {
-            node.moves()
-                    .move(
-                            volume,
-                            to,
-                            process.shard("moves"),
-                            result -> process.world().trace("%s to %s: %s", volume, to, result));
-        }
-
-        @Override
-        public List<FenceCertificate> certificates(VolumeId volume) {
-            return node.moves().certificates(volume);
-        }
-
-        @Override
-        public boolean holdsFullLease(PgId pg) {
-            return below.holdsFullLease(pg);
-        }
-
-        @Override
-        public Optional<DeviceId> readsNear(PgId pg) {
-            return below.readsNear(pg);
-        }
-
-        @Override
-        public boolean isDeaf() {
-            return below.isDeaf();
-        }
-
-        @Override
-        public Links links() {
-            return below.links();
-        }
-
-        @Override
-        public boolean isTeaching() {
-            return below.isTeaching();
-        }
-
-        @Override
-        public Optional<List<ScrubStatus>> scrubs() {
-            return below.scrubs();
-        }
-
-        @Override
-        public String describe() {
-            return below.describe();
-        }
+        return groups.serving(new Volumes(volumes, target));
     }
 }

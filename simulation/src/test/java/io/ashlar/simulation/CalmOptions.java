@@ -20,7 +20,7 @@ public final class CalmOptions {
     public static Options of(long seed, Options.Cluster shape) {
         return Options.random(seed)
                 .on(shape)
-                .withPowerCut(false)
+                .withEndWithPowerCut(false)
                 .with(new SimNetwork.Settings(MILLI / 30, MILLI, 0, MILLI, 7, true))
                 .with(
                         new SimDisk.Settings(

@@ -73,7 +73,7 @@ final class ForwardedWriteTest {
                         .submit(volume.writeOf(0), life.process().shard("script"), _ -> {});
         assertThat(world.runUntil(() -> !toSecondary.isEmpty(), SimWorld.SECOND)).isTrue();
         request.cancel();
-        cluster.scrub(); // any new view removes cancelled requests
+        cluster.planner().scrub(); // any new view removes cancelled requests
 
         assertThat(world.runUntil(() -> toSecondary.size() > 1, SimWorld.SECOND)).isTrue();
         assertThat(toSecondary)

@@ -49,7 +49,7 @@ final class FrozenFlatteningTest {
             cluster =
                     new SimulatedCluster(
                             SEED,
-                            Options.random(SEED).on(3, 2, 1, 1).withPowerCut(false),
+                            Options.random(SEED).on(3, 2, 1, 1).withEndWithPowerCut(false),
                             new ReplicationProgram(rules, ReplicationProgram.settings(SEED)),
                             false);
             world = cluster.world();

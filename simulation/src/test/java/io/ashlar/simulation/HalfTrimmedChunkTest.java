@@ -55,7 +55,7 @@ final class HalfTrimmedChunkTest {
         SimulatedCluster cluster =
                 new SimulatedCluster(
                         seed,
-                        Options.random(seed).on(3, 3, 1, 1).withPowerCut(false),
+                        Options.random(seed).on(3, 3, 1, 1).withEndWithPowerCut(false),
                         new ReplicationProgram(rules, ReplicationProgram.settings(seed)),
                         false);
         SimWorld world = cluster.world();

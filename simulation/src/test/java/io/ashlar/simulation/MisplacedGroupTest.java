@@ -37,7 +37,7 @@ final class MisplacedGroupTest {
                         SEED,
                         Options.random(SEED)
                                 .on(new Options.Cluster(3, 2, 3, 2, 1))
-                                .withPowerCut(false),
+                                .withEndWithPowerCut(false),
                         new ReplicationProgram(rules, Scenario.LOST_DISKS.settings(SEED)),
                         false);
         SimWorld world = cluster.world();

@@ -67,7 +67,7 @@ final class QueuedWritesTest {
         SimulatedCluster cluster =
                 new SimulatedCluster(
                         seed,
-                        Options.random(seed).on(3, 3, 1, 1).withPowerCut(false),
+                        Options.random(seed).on(3, 3, 1, 1).withEndWithPowerCut(false),
                         new ReplicationProgram(rules, settings),
                         false);
         cluster.world().runFor(SimWorld.SECOND);

@@ -60,7 +60,7 @@ final class ReconcileMemoryTest {
     @Tag("long")
     void theSmallestBudgetBlocksNoGroupForGood(long seed) {
         ReplicationSettings settings = ReplicationProgram.settings(seed).withReconcileBytes(1);
-        Options options = Options.random(seed).withPowerCut(true);
+        Options options = Options.random(seed).withEndWithPowerCut(true);
         assertThatNoException()
                 .isThrownBy(() ->
                         Simulation.run(

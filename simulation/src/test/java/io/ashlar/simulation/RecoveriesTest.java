@@ -24,7 +24,7 @@ final class RecoveriesTest {
     @ValueSource(ints = {2, 3})
     void theLossOfCachedWritesExcusesNoLossOfFlushedOnes(int replicas) {
         Options options =
-                CalmOptions.of(SEED, new Options.Cluster(3, 1, replicas, 1, 1)).withCaches();
+                CalmOptions.of(SEED, new Options.Cluster(3, 1, replicas, 1, 1)).withCached(true);
         var cluster =
                 new SimulatedCluster(
                         SEED,

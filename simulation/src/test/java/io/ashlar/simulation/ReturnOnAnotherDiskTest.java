@@ -29,7 +29,7 @@ final class ReturnOnAnotherDiskTest {
     private static final int TRIES = 40;
 
     private final Options options =
-            Options.random(SEED).on(new Options.Cluster(3, 2, 2, 1, 1)).withPowerCut(false);
+            Options.random(SEED).on(new Options.Cluster(3, 2, 2, 1, 1)).withEndWithPowerCut(false);
 
     @Test
     void theNewestConfigurationSaysWhichDiskHasTheGroup() {

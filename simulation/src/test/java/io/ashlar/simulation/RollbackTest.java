@@ -152,7 +152,7 @@ final class RollbackTest {
         int groups = run.cluster.newest().placementGroups().size();
         run.cluster.restart(SECOND_SERVER);
         run.writeFor(2 * SECOND);
-        run.cluster.split();
+        run.cluster.planner().split();
         run.writeFor(5 * SECOND);
 
         assertThat(run.cluster.newest().placementGroups()).hasSizeGreaterThan(groups);

@@ -37,7 +37,7 @@ final class SlowMoveTest {
     void aMoveEndsThoughTheLastLayerTakesLongerThanHostsAreHeld() {
         // Protects an operator who waits for it: a layer is copied when every group has said so,
         // and that may take longer than a second however little there is to copy.
-        Options drawn = Options.random(SEED).on(3, 2, 1, 2).withPowerCut(false);
+        Options drawn = Options.random(SEED).on(3, 2, 1, 2).withEndWithPowerCut(false);
         SimControlLog.Settings log = drawn.log();
         Options options =
                 drawn.under(

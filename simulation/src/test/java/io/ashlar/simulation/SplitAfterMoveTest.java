@@ -51,7 +51,7 @@ final class SplitAfterMoveTest {
         SimulatedCluster cluster =
                 new SimulatedCluster(
                         seed,
-                        drawn.under(drawn.load().ofChunks(4)),
+                        drawn.under(drawn.load().withChunksPerVolume(4)),
                         new ReplicationProgram(rules, ReplicationProgram.settings(seed)),
                         false);
         SimWorld world = cluster.world();

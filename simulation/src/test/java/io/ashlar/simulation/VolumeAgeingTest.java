@@ -31,7 +31,7 @@ final class VolumeAgeingTest {
     private final SimulatedCluster cluster =
             new SimulatedCluster(
                     SEED,
-                    Options.random(SEED).on(3, 2, 1, 2).withPowerCut(false),
+                    Options.random(SEED).on(3, 2, 1, 2).withEndWithPowerCut(false),
                     new ReplicationProgram(PgRules.ALL, ReplicationProgram.settings(SEED)),
                     false);
     private final DirectVolumes volumes = new DirectVolumes(cluster);

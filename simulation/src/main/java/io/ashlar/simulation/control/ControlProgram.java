@@ -155,7 +155,7 @@ final class ControlProgram implements NodeProgram {
         bases.put(process.id().node(), base);
         Running program = volumes.start(process, transport, metadata, devices, fatal);
         var groups = (ReplicationNode) program.groups();
-        VolumeService service = program.volumes().orElseThrow();
+        VolumeService service = program.volumes().orElseThrow().iscsi().volumes();
         var imports =
                 new ImportHost(
                         service,

@@ -1,31 +1,23 @@
 package io.ashlar.simulation.control;
 
-import io.ashlar.common.NodeId;
-import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.simulation.Options;
-import io.ashlar.simulation.SimulatedCluster;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.faults.FaultInjector;
 import io.ashlar.simulation.faults.FaultKind;
 import io.ashlar.simulation.world.ControlFlaw;
-import io.ashlar.simulation.world.SimProcess;
-import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
 import io.ashlar.volume.IoResult;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One run from one seed: two clusters under faults, with a host that writes, a tenant, and an
  * operator. Then everything heals, every backup is restored, and all is deleted.
  */
-public final class ControlRun {
+public final class ControlRun extends TwoSiteRun {
     private static final int WALL_CLOCK_SPEED = 10;
     private static final long FAULT_NANOS = 40 * SimWorld.SECOND;
     private static final long PHASE_NANOS_MAX = 600 * SimWorld.SECOND;
@@ -34,69 +26,29 @@ public final class ControlRun {
     /** How much a run has checked. */
     public record Statistics(int writes, int backups, int points) {}
 
-    private final SimWorld world;
-    private final SimRandom random;
-    private final SimObjects objects;
-    private final List<Site> sites = new ArrayList<>();
-    private final SimScheduler clients;
-    private final WriteHistory history;
     private final ControlInvariants invariants;
     private final Operator operator;
-    private boolean isLinkUp = true;
-    private boolean isHealed;
 
     public ControlRun(long seed, @Nullable ControlMutant mutant, boolean isTraced) {
-        world = new SimWorld(seed, isTraced);
-        random = world.random().split();
-        objects = new SimObjects(random.split());
-        history = new WriteHistory(random.split());
+        super(seed, isTraced, PHASE_NANOS_MAX);
         invariants = new ControlInvariants(history);
-        clients =
-                new SimScheduler(
-                        new SimProcess(
-                                world, new ProcessId(new NodeId(1_000), 1), new UUID(0, 0), 0));
         addSite("home", mutant);
         Site remote = addSite("remote", mutant);
         operator = new Operator(sites.getFirst(), remote, clients, random.split(), invariants);
     }
 
     private Site addSite(String name, @Nullable ControlMutant mutant) {
-        int index = sites.size();
-        Options drawn = Options.random(2 * world.seed() + index);
+        Options drawn = nextOptions(3, mutant == null ? ControlFlaw.NONE : mutant.flaw());
         // Bit rot can destroy the only replica that is in sync, which no backup survives.
         Set<FaultKind> faults = EnumSet.copyOf(drawn.faults().kinds());
         faults.remove(FaultKind.FLIP_BITS);
         long gapNanos = random.pick(List.of(5, 10, 20)) * SimWorld.SECOND;
-        Options options =
-                drawn.on(3, 3, 2, 2)
-                        .under(Options.Load.idle())
-                        .with(
-                                new FaultInjector.Settings(
-                                        faults, gapNanos / 10, gapNanos, 4 * SimWorld.SECOND))
-                        .with(drawn.log().with(mutant == null ? ControlFlaw.NONE : mutant.flaw()));
-        var program =
-                new ControlProgram(
-                        world.seed(),
-                        WALL_CLOCK_SPEED,
-                        objects,
-                        scheduler ->
-                                (_, _, token) ->
-                                        new SimPeerClient(
-                                                scheduler,
-                                                sites.get(1 - index),
-                                                () -> isLinkUp,
-                                                token),
-                        mutant);
-        var site =
-                new Site(name, new SimulatedCluster(world, index + 1, options, program), program);
+        var settings =
+                new FaultInjector.Settings(faults, gapNanos / 10, gapNanos, 4 * SimWorld.SECOND);
+        Site site = add(name, drawn.with(settings), nextProgram(WALL_CLOCK_SPEED, mutant));
         site.cluster().log().observe(state -> invariants.onState(site, state));
-        sites.add(site);
-        return site;
-    }
 
-    /** Empty unless the run is traced. */
-    public List<String> trace() {
-        return world.traceLines();
+        return site;
     }
 
     /**
@@ -106,7 +58,7 @@ public final class ControlRun {
         phase("the setup", operator::setUp);
         var host = new BlockClient("writer", clients);
         var tenant = new Tenant(sites.getFirst(), clients, random.split());
-        List<CompletableFuture<Boolean>> workloads =
+        List<Runnable> workloads =
                 List.of(
                         repeat(200 * SimWorld.MILLI, () -> write(host)),
                         repeat(3 * SimWorld.SECOND, operator::step),
@@ -117,7 +69,7 @@ public final class ControlRun {
         sites.forEach(site -> site.cluster().faults().start());
         world.runFor(FAULT_NANOS);
         heal();
-        phase("the workloads", () -> workloads.forEach(CompletableFuture::join));
+        phase("the workloads", () -> workloads.forEach(Runnable::run));
 
         int writes = history.acknowledged();
         phase("the failback", operator::failBack);
@@ -143,36 +95,6 @@ public final class ControlRun {
         return new Statistics(writes, operator.checkedBackups(), operator.checkedPoints());
     }
 
-    private void phase(String name, Runnable work) {
-        world.trace("--- %s", name);
-        if (!world.runUntil(start(name, work)::isDone, PHASE_NANOS_MAX)) {
-            throw new Violation("liveness", name + " did not end");
-        }
-    }
-
-    /** A failure of the work ends the run. */
-    private CompletableFuture<Boolean> start(String name, Runnable work) {
-        var done = new CompletableFuture<Boolean>();
-        clients.start(
-                name,
-                () -> {
-                    work.run();
-                    done.complete(true);
-                });
-        return done;
-    }
-
-    private CompletableFuture<Boolean> repeat(long pauseNanosMax, Runnable step) {
-        return start(
-                "a workload",
-                () -> {
-                    while (!isHealed) {
-                        step.run();
-                        clients.pause(random.between(0, pauseNanosMax));
-                    }
-                });
-    }
-
     /** Repeats a write until the mirror's source has acknowledged it. */
     private void write(BlockClient host) {
         WriteHistory.Write write = history.next();
@@ -194,7 +116,7 @@ public final class ControlRun {
     }
 
     private void heal() {
-        isHealed = true;
+        isOver = true;
         isLinkUp = true;
         objects.failWith(0);
         for (Site site : sites) {

@@ -196,11 +196,7 @@ final class HostileSettings {
                         api ->
                                 api.backup.repositories.set(
                                         Operator.NAME,
-                                        of(
-                                                Schemas.SetBackupRepository.class,
-                                                "'url':'%s','keySecret':'%s'",
-                                                flag ? "/backups" : "/other",
-                                                Operator.REPOSITORY_KEY.replace("\n", "\\n")))),
+                                        Operator.repository(flag ? "/backups" : "/other"))),
                 new Request(
                         "restore",
                         api ->

@@ -4,7 +4,6 @@ import static io.ashlar.simulation.control.Json.of;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.ProcessId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
@@ -24,13 +23,9 @@ import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.volumes.SnapshotRecord;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
-import io.ashlar.simulation.Options;
-import io.ashlar.simulation.SimulatedCluster;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.world.ControlFlaw;
 import io.ashlar.simulation.world.SimKeys;
-import io.ashlar.simulation.world.SimProcess;
-import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
@@ -45,8 +40,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.UUID;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * tokens are stolen for less time than the cluster lock's delay. Then the owner recovers, and disks
  * fail.
  */
-public final class LockRun {
+public final class LockRun extends TwoSiteRun {
     static final int LOCK_MINUTES = 30;
     static final String TENANT_SCHEDULE = Tenant.PROJECT + ":" + Operator.NAME;
     private static final String TENANT_VOLUME = Tenant.PROJECT + ":db";
@@ -73,28 +66,15 @@ public final class LockRun {
     public record Statistics(
             Set<String> requests, Set<Class<?>> commands, int snapshots, int backups) {}
 
-    private final SimWorld world;
-    private final SimRandom random;
-    private final SimObjects objects;
-    private final SimScheduler clients;
-    private final List<Site> sites = new ArrayList<>();
     private final Map<Site, LockInvariants> invariants = new LinkedHashMap<>();
     private final Map<Site, Map<LockInvariants.Locked, byte[]>> contents = new HashMap<>();
     private final SortedSet<String> backups = new TreeSet<>();
     private final Set<Class<?>> commands = new HashSet<>();
-    private final WriteHistory history;
+
     private final Site home;
-    private boolean isOver;
 
     public LockRun(long seed, @Nullable LockMutant mutant, boolean isTraced) {
-        world = new SimWorld(seed, isTraced);
-        random = world.random().split();
-        objects = new SimObjects(random.split());
-        history = new WriteHistory(random.split());
-        clients =
-                new SimScheduler(
-                        new SimProcess(
-                                world, new ProcessId(new NodeId(1_000), 1), new UUID(0, 0), 0));
+        super(seed, isTraced, PHASE_NANOS_MAX);
 
         home = addSite("home", 4, mutant);
         addSite("remote", 3, mutant);
@@ -102,31 +82,11 @@ public final class LockRun {
 
     private Site addSite(String name, int nodes, @Nullable LockMutant mutant) {
         ControlFlaw flaw = mutant == null ? ControlFlaw.NONE : mutant.flaw();
-        int index = sites.size();
-        Options drawn = Options.random(2 * world.seed() + index);
-        Options options =
-                drawn.on(nodes, 3, 2, 2).under(Options.Load.idle()).with(drawn.log().with(flaw));
-        var program =
-                new ControlProgram(
-                        world.seed(),
-                        1,
-                        objects,
-                        scheduler ->
-                                (_, _, token) ->
-                                        new SimPeerClient(
-                                                scheduler, sites.get(1 - index), () -> true, token),
-                        null);
+        ControlProgram program = nextProgram(1, null);
         if (mutant == LockMutant.RETIRED_EARLY) {
             program.setWorkersAhead(2 * DELAY_SECONDS * 1000L);
         }
-        sites.add(
-                new Site(name, new SimulatedCluster(world, index + 1, options, program), program));
-        return sites.getLast();
-    }
-
-    /** Empty unless the run is traced. */
-    public List<String> trace() {
-        return world.traceLines();
+        return add(name, nextOptions(nodes, flaw), program);
     }
 
     /**
@@ -462,31 +422,6 @@ public final class LockRun {
                 }
                 clients.pause(SimWorld.SECOND);
             }
-        }
-    }
-
-    private void repeat(long pauseNanosMax, Runnable step) {
-        clients.start(
-                "a workload",
-                () -> {
-                    while (!isOver) {
-                        step.run();
-                        clients.pause(random.between(0, pauseNanosMax));
-                    }
-                });
-    }
-
-    private void phase(String name, Runnable work) {
-        world.trace("--- %s", name);
-        var isDone = new AtomicBoolean();
-        clients.start(
-                name,
-                () -> {
-                    work.run();
-                    isDone.set(true);
-                });
-        if (!world.runUntil(isDone::get, PHASE_NANOS_MAX)) {
-            throw new Violation("liveness", name + " did not end");
         }
     }
 }

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 final class Operator {
     static final String NAME = "all";
     static final String PEER = "peer";
-    static final String REPOSITORY_KEY = RepositoryKey.generate(byte[]::new).reveal();
+    private static final String REPOSITORY_KEY = RepositoryKey.generate(byte[]::new).reveal();
     private static final long PERIOD_SECONDS = 60;
     private static final int KEPT = 2;
     private static final long POLL_NANOS = 200 * SimWorld.MILLI;
@@ -85,23 +85,7 @@ final class Operator {
                 scheduler,
                 "add the repository",
                 state -> state.backups().repositories().containsKey(NAME),
-                api ->
-                        api.backup.repositories.set(
-                                NAME,
-                                new Schemas.SetBackupRepository(
-                                        "/backups",
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        REPOSITORY_KEY,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null)));
+                api -> api.backup.repositories.set(NAME, repository("/backups")));
         home.ensure(
                 scheduler,
                 "set the policy",
@@ -181,6 +165,11 @@ final class Operator {
 
     private static Optional<Mirror> mirror(ControlState state) {
         return Optional.ofNullable(state.mirrors().all().get(NAME));
+    }
+
+    static Schemas.SetBackupRepository repository(String url) {
+        String key = REPOSITORY_KEY.replace("\n", "\\n");
+        return Json.of(Schemas.SetBackupRepository.class, "'url':'%s','keySecret':'%s'", url, key);
     }
 
     /** The site at which hosts can write; either one during a failover. */

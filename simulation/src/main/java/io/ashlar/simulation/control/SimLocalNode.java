@@ -24,6 +24,7 @@ import io.ashlar.simulation.world.SimKeys;
 import io.ashlar.simulation.world.SimMetadata;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.volume.VolumeService;
+import io.ashlar.volume.service.VolumeNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,7 @@ record SimLocalNode(
         implements LocalRaft, LocalDevices, LocalStatus {
 
     LocalNode parts() {
+        VolumeNode node = program.volumes().orElseThrow().node();
         return new LocalNode(
                 process.id(),
                 process.clock(),
@@ -49,9 +51,9 @@ record SimLocalNode(
                 this,
                 this,
                 () -> new LocalKeys(SimKeys.CLUSTER, Optional.empty()),
-                program.moves().orElseThrow(),
-                program.snapshots().orElseThrow(),
-                program.fencing().orElseThrow(),
+                node.moves(),
+                node.snapshots(),
+                node.fencing(),
                 importWriter,
                 groups,
                 groups.counters(),

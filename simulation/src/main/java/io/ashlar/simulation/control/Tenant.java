@@ -45,19 +45,12 @@ final class Tenant {
                             "create " + volume,
                             api ->
                                     api.storage.volumes.create(
-                                            new Schemas.CreateVolume(
-                                                    volume,
-                                                    null,
-                                                    bytes,
-                                                    "pool",
-                                                    (int) UNIT_BYTES,
-                                                    null,
-                                                    null,
-                                                    null,
-                                                    null,
-                                                    null,
-                                                    null,
-                                                    null)));
+                                            Schemas.CreateVolume.builder()
+                                                    .name(volume)
+                                                    .bytes(bytes)
+                                                    .pool("pool")
+                                                    .chunkBytes((int) UNIT_BYTES)
+                                                    .build()));
             case 1 ->
                     send(
                             "resize " + volume,

@@ -4,7 +4,6 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -37,12 +36,6 @@ final class Ambushes {
         this.random = random;
     }
 
-    private List<NodeId> others(NodeId node) {
-        List<NodeId> others = new ArrayList<>(target.nodes());
-        others.remove(node);
-        return others;
-    }
-
     private void blind(NodeId node, long nanos) {
         if (target.isUp(node)) {
             target.freezeView(node, nanos);
@@ -53,23 +46,21 @@ final class Ambushes {
     void isolateBlind(NodeId primary) {
         long away = random.between(2_000, 4_500) * SimWorld.MILLI;
         blind(primary, away + random.between(100, 3_000) * SimWorld.MILLI);
-        others(primary).forEach(each -> faults.cutBoth(primary, each));
-        faults.afterUnlessStopped(
-                away, () -> others(primary).forEach(each -> faults.healBoth(primary, each)));
+        faults.partition(primary, faults.others(primary), away);
     }
 
     void delayAnswers(NodeId primary) {
         long late = random.between(3_000, 7_000) * SimWorld.MILLI;
         blind(primary, late + random.between(100, 2_000) * SimWorld.MILLI);
-        others(primary).forEach(each -> target.network().stall(each, primary, late));
+        faults.others(primary).forEach(each -> target.network().stall(each, primary, late));
         faults.afterUnlessStopped(
                 random.between(100, 700) * SimWorld.MILLI,
                 () -> {
-                    others(primary).forEach(each -> target.network().cut(primary, each));
+                    faults.others(primary).forEach(each -> target.network().cut(primary, each));
                     faults.afterUnlessStopped(
                             random.between(2_000, 5_000) * SimWorld.MILLI,
                             () ->
-                                    others(primary)
+                                    faults.others(primary)
                                             .forEach(each -> target.network().heal(primary, each)));
                 });
     }
@@ -88,7 +79,7 @@ final class Ambushes {
         long away = random.between(2_500, 5_000) * SimWorld.MILLI;
         blind(primary, away);
         blind(beside, away);
-        for (NodeId each : others(primary)) {
+        for (NodeId each : faults.others(primary)) {
             if (!each.equals(beside)) {
                 faults.cutBoth(primary, each);
                 faults.cutBoth(beside, each);
@@ -109,10 +100,9 @@ final class Ambushes {
         NodeId secondary = faults.other(primary);
         long silent = random.between(1_500, 2_000) * SimWorld.MILLI;
         long away = silent + random.between(500, 1_500) * SimWorld.MILLI;
-        for (NodeId each : others(primary)) {
+        for (NodeId each : faults.others(primary)) {
             if (!each.equals(secondary)) {
-                faults.cutBoth(secondary, each);
-                faults.afterUnlessStopped(away, () -> faults.healBoth(secondary, each));
+                faults.partition(secondary, List.of(each), away);
             }
         }
         faults.afterUnlessStopped(
@@ -120,7 +110,7 @@ final class Ambushes {
                 () -> {
                     blind(secondary, away - silent);
                     for (int i = 0; i < 4; i++) {
-                        target.preferAnotherPrimary(); // eventually picks another one
+                        target.planner().preferAnotherPrimary(); // eventually picks another one
                     }
                 });
     }
@@ -129,10 +119,9 @@ final class Ambushes {
         NodeId beside = faults.other(primary);
         long nanos = random.between(2_500, 5_000) * SimWorld.MILLI;
         blind(primary, nanos);
-        for (NodeId each : others(primary)) {
+        for (NodeId each : faults.others(primary)) {
             if (!each.equals(beside)) {
-                faults.cutBoth(primary, each);
-                faults.afterUnlessStopped(nanos, () -> faults.healBoth(primary, each));
+                faults.partition(primary, List.of(each), nanos);
             }
         }
         faults.restartAtOnce(beside);
@@ -178,7 +167,7 @@ final class Ambushes {
                 () -> {
                     for (NodeId leader : target.primaries()) {
                         if (!leader.equals(primary)) {
-                            killForAWhile(leader);
+                            faults.kill(leader);
                         }
                     }
                 });
@@ -234,11 +223,7 @@ final class Ambushes {
 
     /** For a while hosts reach this node only. */
     private void herdTo(NodeId node, long nanos) {
-        for (NodeId host : target.hosts()) {
-            others(node).forEach(each -> faults.cutBoth(host, each));
-            faults.afterUnlessStopped(
-                    nanos, () -> others(node).forEach(each -> faults.healBoth(host, each)));
-        }
+        target.hosts().forEach(host -> faults.partition(host, faults.others(node), nanos));
     }
 
     private void pauseFor(NodeId node, long nanos) {
@@ -250,7 +235,7 @@ final class Ambushes {
 
     /** Moves the volume by handover or takeover, to any node except one. */
     private void changeOwner(VolumeId volume, NodeId except) {
-        List<NodeId> able = others(except);
+        List<NodeId> able = faults.others(except);
         able.remove(target.owner(volume));
         able.removeIf(node -> !target.isUp(node));
         if (able.isEmpty()) {
@@ -264,7 +249,7 @@ final class Ambushes {
     }
 
     void strand(NodeId primary) {
-        List<NodeId> lost = others(primary);
+        List<NodeId> lost = faults.others(primary);
         if (lost.size() > 1 && random.chance(0.5)) {
             lost.remove(random.nextInt(lost.size()));
         }
@@ -272,16 +257,9 @@ final class Ambushes {
         faults.afterUnlessStopped(
                 random.between(5, 300) * SimWorld.MILLI,
                 () -> {
-                    killForAWhile(primary);
+                    faults.kill(primary);
                     lost.forEach(each -> faults.healBoth(primary, each));
                 });
-    }
-
-    private void killForAWhile(NodeId node) {
-        if (target.isUp(node)) {
-            target.kill(node);
-            faults.restartLater(node);
-        }
     }
 
     void killTeacher() {
@@ -299,13 +277,13 @@ final class Ambushes {
         }
         faults.afterUnlessStopped(
                 random.skewed(SimWorld.MILLI, 400 * SimWorld.MILLI),
-                () -> killForAWhile(teacher.get()));
+                () -> faults.kill(teacher.get()));
     }
 
     /** Kills a primary to get a new one, whose first messages to one node will be late. */
     void delayNewPrimary(NodeId victim) {
         hidesNextPrimary = true;
-        killForAWhile(victim);
+        faults.kill(victim);
     }
 
     void blindNextFormer() {
@@ -324,9 +302,7 @@ final class Ambushes {
         blindsNextFormer = false;
         long away = random.between(1_500, 4_000) * SimWorld.MILLI;
         blind(former, away + random.between(100, 1_000) * SimWorld.MILLI);
-        others(former).forEach(each -> faults.cutBoth(former, each));
-        faults.afterUnlessStopped(
-                away, () -> others(former).forEach(each -> faults.healBoth(former, each)));
+        faults.partition(former, faults.others(former), away);
     }
 
     /** A group has a new member; no node has seen that yet. */
@@ -357,9 +333,10 @@ final class Ambushes {
                 random.between(30, 100) * SimWorld.MILLI,
                 () -> {
                     blind(primary, nanos + SimWorld.SECOND);
-                    others(primary).forEach(each -> faults.cutBoth(primary, each));
+                    faults.others(primary).forEach(each -> faults.cutBoth(primary, each));
                 });
         faults.afterUnlessStopped(
-                nanos, () -> others(primary).forEach(each -> faults.healBoth(primary, each)));
+                nanos,
+                () -> faults.others(primary).forEach(each -> faults.healBoth(primary, each)));
     }
 }

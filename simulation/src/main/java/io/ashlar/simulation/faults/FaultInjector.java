@@ -156,23 +156,17 @@ public final class FaultInjector {
 
     /** Undoes a fault later, unless everything has been healed by then. */
     private void later(Runnable mend) {
-        world.after(
-                length(),
-                () -> {
-                    if (!stopped) {
-                        mend.run();
-                    }
-                });
+        afterUnlessStopped(length(), mend);
     }
 
     private void blockRaft(NodeId node) {
         SimControlLog log = target.log();
         int directions = random.nextInt(3);
-        for (NodeId other : target.nodes()) {
-            if (!other.equals(node) && directions != 0) {
+        for (NodeId other : others(node)) {
+            if (directions != 0) {
                 log.block(node, other);
             }
-            if (!other.equals(node) && directions != 1) {
+            if (directions != 1) {
                 log.block(other, node);
             }
         }
@@ -192,9 +186,13 @@ public final class FaultInjector {
     }
 
     NodeId other(NodeId node) {
+        return random.pick(others(node));
+    }
+
+    List<NodeId> others(NodeId node) {
         List<NodeId> others = new ArrayList<>(target.nodes());
         others.remove(node);
-        return random.pick(others);
+        return others;
     }
 
     private void flickerRoom(NodeId node, int times) {
@@ -238,10 +236,10 @@ public final class FaultInjector {
             case PAUSE -> pause(node);
             case PAUSE_IN_STEP -> pauseInStep(node);
             case CUT_ONE_WAY -> cutOneWay(node, other);
-            case CUT_BOTH_WAYS -> cutBothWays(node, other);
+            case CUT_BOTH_WAYS -> partition(node, List.of(other), length());
             case BREAK_LANE -> breakAnyLane(node, other);
             case DEAFEN -> deafen(node);
-            case ISOLATE -> isolate(node);
+            case ISOLATE -> partition(node, others(node), length());
             case STALL -> target.network().stall(node, other, length());
             case BREAK_STREAMS -> target.network().breakStreams(node, other);
             case FREEZE_VIEW -> freezeView(node);
@@ -253,26 +251,27 @@ public final class FaultInjector {
             case MOVE_REPLICAS -> target.nodes().forEach(target::moveReplicas);
             case HANG_DISK -> target.hangDisk(node, 3 * length());
             case SLOW_DISK -> slowDownDisk(node);
-            case CHANGE_REPLICAS -> target.changeReplicas();
+            case CHANGE_REPLICAS -> target.planner().changeReplicas();
             case UPGRADE_NODE -> upgradeNodes();
             case FLIP_BITS -> flipBits();
             case SCRUB -> scrub();
             case CUT_HOST -> cutHost(node);
             case RESTART_AT_ONCE -> restartAtOnce(node);
-            case PREFER_ANOTHER -> target.preferAnotherPrimary();
-            case MOVE_TARGETS -> target.moveTargets();
-            case SPLIT -> target.split();
+            case PREFER_ANOTHER -> target.planner().preferAnotherPrimary();
+            case MOVE_TARGETS -> target.planner().moveTargets();
+            case SPLIT -> target.planner().split();
             case SPLIT_BESIDE_BLIND_NODE -> splitBeside(node);
             case FLICKER_TARGETS ->
-                    target.moveTargetsAndBack(
-                            random.skewed(SimWorld.MILLI, 3_000 * SimWorld.MILLI));
+                    target.planner()
+                            .moveTargetsAndBack(
+                                    random.skewed(SimWorld.MILLI, 3_000 * SimWorld.MILLI));
             case HAND_OVER_BLIND -> {
                 ambushes.blindNextFormer();
-                target.preferAnotherPrimary();
+                target.planner().preferAnotherPrimary();
             }
             case RESTART_WITH_NEW_MEMBER -> {
                 ambushes.restartNextMember();
-                target.moveTargets();
+                target.planner().moveTargets();
             }
             case DRAIN -> drain(node);
             case REPLACE_DISK -> replaceDisk(node);
@@ -297,28 +296,8 @@ public final class FaultInjector {
 
     private void cutPowerOfAll() {
         if (random.chance(0.3)) {
-            for (NodeId each : target.nodes()) {
-                if (target.isUp(each)) {
-                    target.cutPower(each);
-                    restartLater(each);
-                }
-            }
+            target.nodes().forEach(this::cutPower);
         }
-    }
-
-    private void isolate(NodeId node) {
-        for (NodeId each : target.nodes()) {
-            if (!each.equals(node)) {
-                cutBoth(node, each);
-            }
-        }
-        later(() -> {
-            for (NodeId each : target.nodes()) {
-                if (!each.equals(node)) {
-                    healBoth(node, each);
-                }
-            }
-        });
     }
 
     private void fillDisk(NodeId node) {
@@ -373,7 +352,8 @@ public final class FaultInjector {
         }
     }
 
-    private void kill(NodeId node) {
+    /** Kills a node for a while. */
+    void kill(NodeId node) {
         if (target.isUp(node)) {
             target.kill(node);
             restartLater(node);
@@ -406,11 +386,6 @@ public final class FaultInjector {
         later(() -> target.network().heal(node, other));
     }
 
-    private void cutBothWays(NodeId node, NodeId other) {
-        cutBoth(node, other);
-        later(() -> healBoth(node, other));
-    }
-
     private void deafen(NodeId node) {
         target.network().deafen(node);
         later(() -> target.network().endDeafness(node));
@@ -425,8 +400,8 @@ public final class FaultInjector {
 
     private void splitBeside(NodeId node) {
         freezeView(node);
-        target.split();
-        target.moveTargets();
+        target.planner().split();
+        target.planner().moveTargets();
     }
 
     private void freezeView(NodeId node) {
@@ -442,8 +417,8 @@ public final class FaultInjector {
     }
 
     private void drain(NodeId node) {
-        target.drain(node);
-        later(() -> target.undrain(node));
+        target.planner().drain(node);
+        later(() -> target.planner().undrain(node));
     }
 
     private void flipBits() {
@@ -452,8 +427,8 @@ public final class FaultInjector {
     }
 
     private void scrub() {
-        target.disturbJobs();
-        target.scrub();
+        target.planner().disturbJobs();
+        target.planner().scrub();
     }
 
     /** Upgrades one node after the other. */
@@ -523,6 +498,12 @@ public final class FaultInjector {
         if (!target.isUp(node)) {
             target.restart(node);
         }
+    }
+
+    /** Cuts the links between one node or host and some others for a while. */
+    void partition(NodeId one, List<NodeId> from, long nanos) {
+        from.forEach(each -> cutBoth(one, each));
+        afterUnlessStopped(nanos, () -> from.forEach(each -> healBoth(one, each)));
     }
 
     void cutBoth(NodeId one, NodeId other) {

@@ -22,6 +22,8 @@ public interface FaultTarget {
 
     SimControlLog log();
 
+    Replanner planner();
+
     boolean isUp(NodeId node);
 
     /** Applies a command at once. */
@@ -63,21 +65,6 @@ public interface FaultTarget {
     /** Asks the volume's owner to hand it over. */
     void planMove(VolumeId volume, NodeId to);
 
-    /** Gives a random group another preferred primary. */
-    void preferAnotherPrimary();
-
-    /** Moves a replica of a random group. */
-    void moveTargets();
-
-    /** Moves a replica, and reverts that shortly after. */
-    void moveTargetsAndBack(long afterNanos);
-
-    /** Splits the groups of a random pool, unless it has many. */
-    void split();
-
-    /** Gives a random pool another number of replicas, and another minimum. */
-    void changeReplicas();
-
     /** Restarts a node of an older build with the current one; false if there is none. */
     boolean upgradeNode();
 
@@ -86,11 +73,6 @@ public interface FaultTarget {
 
     /** Moves the node's replicas to another of its disks. */
     void moveReplicas(NodeId node);
-
-    /** Drains the node. */
-    void drain(NodeId node);
-
-    void undrain(NodeId node);
 
     /** Hangs the node's disks for this long. */
     void hangDisk(NodeId node, long nanos);
@@ -101,12 +83,6 @@ public interface FaultTarget {
      * Corrupts a block on a disk of the node; use one node only, so that not all replicas are hit.
      */
     void flipBits(NodeId node);
-
-    /** Starts a deep scrub of everything. */
-    void scrub();
-
-    /** An operator pauses, resumes or cancels jobs. */
-    void disturbJobs();
 
     /**
      * Stops the process and replaces one of its disks with an empty one; false if that would lose

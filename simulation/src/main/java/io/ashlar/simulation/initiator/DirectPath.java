@@ -2,7 +2,6 @@ package io.ashlar.simulation.initiator;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimShard;
@@ -96,23 +95,16 @@ public final class DirectPath implements HostPath {
      * @param port distinguishes the host's paths to one node
      */
     public DirectPath(
-            HostStyle style,
-            int port,
-            SimNetwork network,
-            SimRandom random,
-            NodeId host,
-            SimProcess process,
-            VolumeService service,
-            Listener listener) {
+            HostStyle style, int port, HostLink link, VolumeService service, Listener listener) {
         this.style = style;
+        this.process = link.process();
         this.world = process.world();
-        this.toNode = new HostWire(world, network, random, host, process.id().node());
-        this.toHost = new HostWire(world, network, random, process.id().node(), host);
-        this.adminQueue = new HostWire(world, network, random, host, process.id().node());
+        this.toNode = link.toNode();
+        this.toHost = link.toHost();
+        this.adminQueue = link.toNode();
         this.port = port;
-        this.random = random;
-        this.host = host;
-        this.process = process;
+        this.random = link.random();
+        this.host = link.host();
         this.service = service;
         this.listener = listener;
         this.shard = process.shard("front-end of " + host);

@@ -24,8 +24,8 @@ final class HostWire {
     private final ArrayDeque<Runnable> onTheWay = new ArrayDeque<>();
     private long delayedUntilNanos;
 
-    HostWire(SimWorld world, SimNetwork network, SimRandom random, NodeId from, NodeId to) {
-        this.world = world;
+    HostWire(SimNetwork network, SimRandom random, NodeId from, NodeId to) {
+        this.world = network.world();
         this.network = network;
         this.random = random;
         this.from = from;

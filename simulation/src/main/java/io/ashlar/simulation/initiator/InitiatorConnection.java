@@ -1,13 +1,11 @@
 package io.ashlar.simulation.initiator;
 
-import io.ashlar.common.NodeId;
 import io.ashlar.iscsi.pdu.Bhs;
 import io.ashlar.iscsi.pdu.InitiatorPdu;
 import io.ashlar.iscsi.pdu.NopOutPdu;
 import io.ashlar.iscsi.pdu.TargetPdu;
 import io.ashlar.iscsi.session.TargetContext;
 import io.ashlar.simulation.check.Violation;
-import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimShard;
@@ -41,30 +39,14 @@ final class InitiatorConnection implements TargetEnd.Host {
      * @param shard which serves all connections of the session at the node
      */
     InitiatorConnection(
-            SimNetwork network,
-            SimRandom random,
-            NodeId host,
-            SimProcess process,
-            SimShard shard,
-            TargetContext target,
-            int cid,
-            Listener listener) {
+            HostLink link, SimShard shard, TargetContext target, int cid, Listener listener) {
+        this.process = link.process();
         this.world = process.world();
-        this.random = random;
-        this.process = process;
+        this.random = link.random();
         this.cid = cid;
         this.listener = listener;
-        NodeId node = process.id().node();
-        this.toNode = new HostWire(world, network, random, host, node);
-        this.far =
-                new TargetEnd(
-                        target,
-                        process,
-                        shard,
-                        random,
-                        host.toString(),
-                        new HostWire(world, network, random, node, host),
-                        this);
+        this.toNode = link.toNode();
+        this.far = new TargetEnd(target, link, shard, this);
     }
 
     int expStatSn() {

@@ -8,7 +8,6 @@ import io.ashlar.iscsi.pdu.TargetPdu;
 import io.ashlar.iscsi.pdu.TaskManagementRequestPdu;
 import io.ashlar.iscsi.scsi.task.Lun;
 import io.ashlar.iscsi.session.TargetContext;
-import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimShard;
@@ -59,32 +58,16 @@ public final class IscsiPath implements HostPath, InitiatorConnection.Listener {
     /**
      * @param port distinguishes the host's sessions with one node
      */
-    public IscsiPath(
-            int port,
-            SimNetwork network,
-            SimRandom random,
-            NodeId host,
-            SimProcess process,
-            TargetContext target,
-            Listener listener) {
+    public IscsiPath(int port, HostLink link, TargetContext target, Listener listener) {
+        this.process = link.process();
         this.world = process.world();
-        this.random = random;
-        this.process = process;
+        this.random = link.random();
         this.target = target;
         this.listener = listener;
-        SimShard shard = process.shard("iscsi of " + host);
+        SimShard shard = process.shard("iscsi of " + link.host());
         this.connector =
-                () ->
-                        new InitiatorConnection(
-                                network,
-                                random,
-                                host,
-                                process,
-                                shard,
-                                target,
-                                connections.size(),
-                                this);
-        this.name = "iqn.2026-11.simulation:" + host;
+                () -> new InitiatorConnection(link, shard, target, connections.size(), this);
+        this.name = "iqn.2026-11.simulation:" + link.host();
         this.login = new InitiatorLogin(name, port, target.targetName(), random);
         this.session = new InitiatorSession(this, login, random);
         this.heardAtNanos = world.nowNanos();

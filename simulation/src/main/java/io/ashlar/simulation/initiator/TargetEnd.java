@@ -50,20 +50,13 @@ final class TargetEnd implements Effects {
     /**
      * @param shard shared by all connections of a session
      */
-    TargetEnd(
-            TargetContext target,
-            SimProcess process,
-            SimShard shard,
-            SimRandom random,
-            String peer,
-            HostWire toHost,
-            Host host) {
-        this.process = process;
-        this.random = random;
+    TargetEnd(TargetContext target, HostLink link, SimShard shard, Host host) {
+        this.process = link.process();
+        this.random = link.random();
         this.shard = shard;
-        this.toHost = toHost;
+        this.toHost = link.toHost();
         this.host = host;
-        this.machine = new ConnectionMachine(target, peer, shard, this);
+        this.machine = new ConnectionMachine(target, link.host().toString(), shard, this);
         this.misrouter =
                 target.rules().has(SessionRules.Rule.TASK_TAG)
                         ? Optional.empty()

@@ -871,16 +871,16 @@ public final class Mutants {
                     Mutant.of(
                             "clock_drift",
                             "clocks drift far beyond the bound",
-                            options -> options.withDrift(DRIFT_FAR_BEYOND_THE_BOUND),
+                            options -> options.withClockDriftMax(DRIFT_FAR_BEYOND_THE_BOUND),
                             Scenario.BLIND_PRIMARY,
                             400));
 
     private static UnaryOperator<Options> control(ControlFlaw flaw) {
-        return options -> options.with(options.log().with(flaw));
+        return options -> options.with(options.log().withFlaw(flaw));
     }
 
     private static UnaryOperator<Options> disk(SimDisk.Flaw flaw) {
-        return options -> options.with(options.disk().with(flaw));
+        return options -> options.with(options.disk().withFlaw(flaw));
     }
 
     private static Options mixesStreams(Options options) {

@@ -322,26 +322,17 @@ public final class Contents {
             Supplier<PgRequest> request,
             long endNanos,
             Consumer<PgReply> done) {
-        tools.shard()
-                .execute(() ->
-                        tools.groups()
-                                .submit(
-                                        request.get(),
-                                        tools.shard(),
-                                        reply -> {
-                                            if ((reply instanceof PgReply.Busy
-                                                            || reply instanceof PgReply.Fenced)
-                                                    && cluster.world().nowNanos() < endNanos) {
-                                                cluster.world()
-                                                        .after(
-                                                                RETRY_NANOS,
-                                                                () ->
-                                                                        send(
-                                                                                tools, request,
-                                                                                endNanos, done));
-                                            } else {
-                                                done.accept(reply);
-                                            }
-                                        }));
+        Consumer<PgReply> onReply =
+                reply -> {
+                    boolean isRefused =
+                            reply instanceof PgReply.Busy || reply instanceof PgReply.Fenced;
+                    if (isRefused && cluster.world().nowNanos() < endNanos) {
+                        cluster.world()
+                                .after(RETRY_NANOS, () -> send(tools, request, endNanos, done));
+                    } else {
+                        done.accept(reply);
+                    }
+                };
+        tools.shard().execute(() -> tools.groups().submit(request.get(), tools.shard(), onReply));
     }
 }

@@ -178,8 +178,8 @@ public final class Disasters {
         }
         end.await();
         truth.checkFailuresNamed(contents);
-        cluster.undrain(drained);
-        cluster.scrub();
+        cluster.planner().undrain(drained);
+        cluster.planner().scrub();
         end.await();
         truth.stopAndRead(contents);
         end.await();
@@ -191,8 +191,8 @@ public final class Disasters {
                         cluster.newest().pools().get(contents.record(own.getFirst()).pool()));
         VolumeId volume = random.pick(own);
         switch (random.nextInt(5)) {
-            case 0 -> cluster.drain(drained);
-            case 1 -> cluster.split();
+            case 0 -> cluster.planner().drain(drained);
+            case 1 -> cluster.planner().split();
             case 2 ->
                     cluster.submit(
                             new ClusterCommand.SetCoding(
@@ -206,7 +206,7 @@ public final class Disasters {
                                     new JobKind.Flatten(
                                             volume, contents.record(volume).layers().since()),
                                     new JobStamp(drained, 0, true)));
-            default -> cluster.preferAnotherPrimary();
+            default -> cluster.planner().preferAnotherPrimary();
         }
     }
 

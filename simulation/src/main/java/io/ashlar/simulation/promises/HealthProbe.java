@@ -70,27 +70,10 @@ public final class HealthProbe {
         List<Schemas.Device> devices =
                 cluster.disksOf(node).stream()
                         .map(disk ->
-                                new Schemas.Device(
-                                        disk.id().value(),
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        disk.hasFailed() ? "I/O error" : null,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null))
+                                Schemas.Device.builder()
+                                        .id(disk.id().value())
+                                        .failure(disk.hasFailed() ? "I/O error" : null)
+                                        .build())
                         .toList();
         return new Schemas.Local(
                 cluster.newest().clusterId(),

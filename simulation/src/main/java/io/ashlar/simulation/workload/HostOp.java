@@ -4,7 +4,6 @@ import io.ashlar.common.data.Payload;
 import io.ashlar.simulation.check.Operation;
 import io.ashlar.simulation.initiator.HostPath;
 import io.ashlar.volume.IoRequest;
-import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -71,13 +70,12 @@ final class HostOp {
     static HostOp write(Ledger ledger, String host, List<Region> parts, Runnable then) {
         Region first = parts.getFirst();
         long value = ledger.newValue();
-        ByteBuffer buffer = ByteBuffer.allocate(length(parts));
-        parts.forEach(part -> part.fill(buffer, value));
+
         return new HostOp(
                 parts,
                 true,
                 new IoRequest.Write(
-                        first.volume(), offset(first), Payload.of(buffer.array()), false),
+                        first.volume(), offset(first), Region.contents(parts, value), false),
                 ledger.begin(parts, true, value, host),
                 null,
                 then);
@@ -91,12 +89,11 @@ final class HostOp {
      */
     static HostOp or(
             Ledger ledger, String host, Region part, long holds, long bits, Runnable then) {
-        ByteBuffer buffer = ByteBuffer.allocate(part.length());
-        part.fill(buffer, bits);
+        Payload data = Region.contents(List.of(part), bits);
         return new HostOp(
                 List.of(part),
                 true,
-                new IoRequest.OrWrite(part.volume(), offset(part), Payload.of(buffer.array())),
+                new IoRequest.OrWrite(part.volume(), offset(part), data),
                 ledger.begin(
                         List.of(part), true, holds | bits, host + " sets " + bits + " of " + holds),
                 null,
@@ -134,15 +131,9 @@ final class HostOp {
     }
 
     private static IoRequest comparison(Region part, long holds, long value) {
-        ByteBuffer compared = ByteBuffer.allocate(part.length());
-        part.fill(compared, holds);
-        ByteBuffer data = ByteBuffer.allocate(part.length());
-        part.fill(data, value);
-        return new IoRequest.CompareAndWrite(
-                part.volume(),
-                offset(part),
-                Payload.of(compared.array()),
-                Payload.of(data.array()));
+        Payload compared = Region.contents(List.of(part), holds);
+        Payload data = Region.contents(List.of(part), value);
+        return new IoRequest.CompareAndWrite(part.volume(), offset(part), compared, data);
     }
 
     private static long offset(Region first) {

@@ -3,11 +3,11 @@ package io.ashlar.simulation.workload;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.simulation.initiator.DirectPath;
+import io.ashlar.simulation.initiator.HostLink;
 import io.ashlar.simulation.initiator.HostPath;
 import io.ashlar.simulation.initiator.HostStyle;
 import io.ashlar.simulation.initiator.IscsiPath;
 import io.ashlar.simulation.world.SimNetwork;
-import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
 import io.ashlar.volume.PathState;
@@ -69,14 +69,13 @@ final class HostPaths {
     private @Nullable Route preferred;
 
     HostPaths(
-            SimWorld world,
             SimNetwork network,
             SimRandom random,
             NodeId host,
             HostStyle style,
             SimulatedHost.Targets targets,
             HostPath.Listener listener) {
-        this.world = world;
+        this.world = network.world();
         this.network = network;
         this.random = random;
         this.host = host;
@@ -114,12 +113,11 @@ final class HostPaths {
     }
 
     private HostPath path(SimulatedHost.Target target, int port) {
-        SimProcess process = target.process();
+        var link = new HostLink(network, random, host, target.process());
         if (style == HostStyle.ISCSI) {
-            return new IscsiPath(port, network, random, host, process, target.iscsi(), listener);
+            return new IscsiPath(port, link, target.iscsi(), listener);
         }
-        return new DirectPath(
-                style, port, network, random, host, process, target.service(), listener);
+        return new DirectPath(style, port, link, target.iscsi().volumes(), listener);
     }
 
     /**

@@ -2,14 +2,13 @@ package io.ashlar.simulation.workload;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimWorld;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
-import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * A host that takes turns with others write-protecting a volume, and keeps reading and writing
@@ -25,12 +24,11 @@ public final class Keeper extends RovingHost {
 
     public Keeper(
             SimNetwork network,
-            SimWorld world,
             NodeId id,
             SimulatedHost.Targets targets,
             VolumeId volume,
             Custody custody) {
-        super(network, world, id, targets, volume);
+        super(network, id, targets, volume);
         this.custody = custody;
     }
 
@@ -75,22 +73,14 @@ public final class Keeper extends RovingHost {
     }
 
     @Override
-    Consumer<IoResult> writing(long value) {
+    Runnable writing(long value) {
         long sent = custody.window();
-        return result -> {
-            if (result instanceof IoResult.Done) {
-                custody.wrote(id, value, sent);
-            }
-        };
+        return () -> custody.wrote(id, value, sent);
     }
 
     @Override
-    Consumer<IoResult> reading() {
+    LongConsumer reading() {
         long sent = custody.window();
-        return result -> {
-            if (result instanceof IoResult.Done(Payload data)) {
-                custody.read(id, value(data), sent);
-            }
-        };
+        return value -> custody.read(id, value, sent);
     }
 }

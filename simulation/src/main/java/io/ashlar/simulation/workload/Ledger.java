@@ -24,34 +24,19 @@ import org.jspecify.annotations.Nullable;
  * knows every request and the instant at which each epoch was installed.
  */
 public final class Ledger {
-    private record Place(VolumeId volume, PgId pg) {}
+    record Place(VolumeId volume, PgId pg) {}
 
-    /** One request of an owner. */
-    public static final class Request {
-        private final Place place;
-        private final long accessEpoch;
-        private final boolean write;
-        private final boolean afterNewerEpoch;
-        private final List<Operation> operations;
-
-        private Request(
-                Place place,
-                long accessEpoch,
-                boolean write,
-                boolean afterNewerEpoch,
-                List<Operation> operations) {
-            this.place = place;
-            this.accessEpoch = accessEpoch;
-            this.write = write;
-            this.afterNewerEpoch = afterNewerEpoch;
-            this.operations = operations;
-        }
-
-        /** One per region. */
-        public List<Operation> operations() {
-            return operations;
-        }
-    }
+    /**
+     * One request of an owner.
+     *
+     * @param operations one per region
+     */
+    record Request(
+            Place place,
+            long accessEpoch,
+            boolean write,
+            boolean afterNewerEpoch,
+            List<Operation> operations) {}
 
     /** The group that has a chunk now, given the one in a sender's view. */
     private final BiFunction<PgId, Long, PgId> regroup;

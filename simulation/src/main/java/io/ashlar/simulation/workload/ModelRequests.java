@@ -23,7 +23,6 @@ import io.ashlar.simulation.workload.ModelVolume.Place;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -79,9 +78,7 @@ final class ModelRequests {
     void write(ModelVolume volume, int index) {
         Region region = volume.region(index);
         long value = ++lastValue;
-        byte[] bytes = new byte[region.length()];
-        region.fill(ByteBuffer.wrap(bytes), value);
-        Payload data = Payload.of(bytes);
+        Payload data = Region.contents(List.of(region), value);
         VolumeRecord record = record(volume);
         change(
                 volume,

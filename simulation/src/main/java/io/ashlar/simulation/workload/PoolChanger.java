@@ -10,7 +10,6 @@ import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.jobs.JobCommand.ChangeJob.Wish;
 import io.ashlar.metadata.jobs.JobKind.MovePool;
 import io.ashlar.metadata.jobs.JobRecord;
-import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.JobStamp;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
@@ -18,11 +17,11 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.volumes.CopyPointRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.simulation.world.SimControlLog;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -38,22 +37,16 @@ public final class PoolChanger {
     private final SimWorld world;
     private final SimRandom random;
     private final Supplier<List<VolumeId>> volumes;
-    private final Supplier<ControlState> newest;
-    private final Function<Command, Outcome> submit;
+    private final SimControlLog log;
     private boolean working = true;
     private boolean cancelsAll;
     private int created;
 
-    public PoolChanger(
-            SimWorld world,
-            Supplier<List<VolumeId>> volumes,
-            Supplier<ControlState> newest,
-            Function<Command, Outcome> submit) {
+    public PoolChanger(SimWorld world, Supplier<List<VolumeId>> volumes, SimControlLog log) {
         this.world = world;
         this.random = world.random().split();
         this.volumes = volumes;
-        this.newest = newest;
-        this.submit = submit;
+        this.log = log;
     }
 
     public void start() {
@@ -76,7 +69,7 @@ public final class PoolChanger {
         }
         VolumeId volume = random.pick(volumes.get());
         endWhatIsOver(volume);
-        Optional<JobRecord> job = PoolMoves.of(newest.get(), volume);
+        Optional<JobRecord> job = PoolMoves.of(log.newest(), volume);
         if (job.isEmpty()) {
             if (working) {
                 move(volume);
@@ -90,7 +83,7 @@ public final class PoolChanger {
     }
 
     private void changePools() {
-        ControlState state = newest.get();
+        ControlState state = log.newest();
         Pool pool = random.pick(List.copyOf(state.pools().values()));
         if (state.pools().size() < POOLS_MAX) {
             List<Placement> groups =
@@ -100,19 +93,19 @@ public final class PoolChanger {
                             .toList();
             String name = "pool" + ++created;
             Outcome outcome =
-                    submit.apply(
+                    log.applyNow(
                             new ClusterCommand.CreatePool(
                                     name, pool.replicas(), pool.inSyncMin(), groups));
             world.trace("pool %s is created: %s", name, outcome);
         } else {
             world.trace(
                     "pool %s is deleted: %s",
-                    pool.name(), submit.apply(new ClusterCommand.DeletePool(pool.id())));
+                    pool.name(), log.applyNow(new ClusterCommand.DeletePool(pool.id())));
         }
     }
 
     private void move(VolumeId volume) {
-        ControlState state = newest.get();
+        ControlState state = log.newest();
         VolumeRecord record = state.volumes().get(volume);
         List<Pool> others =
                 state.pools().values().stream()
@@ -123,23 +116,23 @@ public final class PoolChanger {
             MovePool move = MovePool.to(volume, to.id(), random.nextInt(to.striping().initial()));
             world.trace(
                     "%s to pool %s: %s",
-                    volume, to.name(), submit.apply(new JobCommand.StartJob(move, STAMP)));
+                    volume, to.name(), log.applyNow(new JobCommand.StartJob(move, STAMP)));
         }
     }
 
     private void change(JobRecord job, Wish wish) {
         world.trace("job %s: %s", job.id(), wish);
-        submit.apply(new JobCommand.ChangeJob(job.id(), wish, STAMP));
+        log.applyNow(new JobCommand.ChangeJob(job.id(), wish, STAMP));
     }
 
     private void endWhatIsOver(VolumeId volume) {
-        ControlState state = newest.get();
+        ControlState state = log.newest();
         for (JobRecord job : state.jobs().all().values()) {
             if (job.isRunning()
                     && job.kind() instanceof MovePool move
                     && PoolMoves.of(state, move.volume()).isEmpty()) {
                 world.trace("%s has come to pool %s", move.volume(), move.pool());
-                submit.apply(
+                log.applyNow(
                         new JobCommand.AdvanceJob(
                                 job.id(),
                                 job.index(),
@@ -153,7 +146,7 @@ public final class PoolChanger {
         VolumeRecord record = state.volumes().get(volume);
         if (record != null) {
             for (CopyPointRecord point : record.layers().copyPoints().values()) {
-                submit.apply(
+                log.applyNow(
                         new SnapshotCommand.EndCopyPoint(
                                 volume, point.contents().layer(), point.isOver()));
             }

@@ -64,6 +64,13 @@ public record Region(VolumeId volume, long chunk, int offset, int length, boolea
         }
     }
 
+    /** The contents that encode a value in adjacent regions. */
+    static Payload contents(List<Region> parts, long value) {
+        ByteBuffer buffer = ByteBuffer.allocate(parts.getLast().end() - parts.getFirst().offset());
+        parts.forEach(part -> part.fill(buffer, value));
+        return Payload.of(buffer.array());
+    }
+
     /** The next bit to be set in a value; 0 if it has them all. */
     static long nextBit(long value) {
         for (int bit = FIRST_BIT; bit <= LAST_BIT; bit++) {

@@ -2,11 +2,8 @@ package io.ashlar.simulation.workload;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.data.Payload;
 import io.ashlar.simulation.world.SimNetwork;
-import io.ashlar.simulation.world.SimWorld;
-import io.ashlar.volume.IoResult;
-import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** Reads and writes a volume whether it is mapped or not. {@link Remapper} checks the results. */
 public final class RemappedHost extends RovingHost {
@@ -14,12 +11,11 @@ public final class RemappedHost extends RovingHost {
 
     public RemappedHost(
             SimNetwork network,
-            SimWorld world,
             NodeId id,
             SimulatedHost.Targets targets,
             VolumeId volume,
             Remapper remapper) {
-        super(network, world, id, targets, volume);
+        super(network, id, targets, volume);
         this.remapper = remapper;
     }
 
@@ -30,22 +26,14 @@ public final class RemappedHost extends RovingHost {
     void onPathGivenUp() {}
 
     @Override
-    Consumer<IoResult> writing(long value) {
+    Runnable writing(long value) {
         Remapper.Sent sent = remapper.now();
-        return result -> {
-            if (result instanceof IoResult.Done) {
-                remapper.onWritten(id, value, sent);
-            }
-        };
+        return () -> remapper.onWritten(id, value, sent);
     }
 
     @Override
-    Consumer<IoResult> reading() {
+    LongConsumer reading() {
         Remapper.Sent sent = remapper.now();
-        return result -> {
-            if (result instanceof IoResult.Done(Payload data)) {
-                remapper.onRead(id, value(data), sent);
-            }
-        };
+        return value -> remapper.onRead(id, value, sent);
     }
 }

@@ -2,17 +2,15 @@ package io.ashlar.simulation.workload;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.common.reservation.ReservationType;
 import io.ashlar.simulation.world.SimNetwork;
-import io.ashlar.simulation.world.SimWorld;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * A host that contends for a block: it repeatedly registers on all ports, reserves for registrants
@@ -35,13 +33,12 @@ public final class Rival extends RovingHost {
 
     public Rival(
             SimNetwork network,
-            SimWorld world,
             NodeId id,
             SimulatedHost.Targets targets,
             VolumeId volume,
             Rivalry rivalry,
             ReservationType type) {
-        super(network, world, id, targets, volume);
+        super(network, id, targets, volume);
         this.rivalry = rivalry;
         this.type = type;
     }
@@ -95,23 +92,15 @@ public final class Rival extends RovingHost {
     }
 
     @Override
-    Consumer<IoResult> writing(long value) {
+    Runnable writing(long value) {
         Rivalry.Moment sent = rivalry.now(id);
-        return result -> {
-            if (result instanceof IoResult.Done) {
-                rivalry.wrote(id, value, sent);
-            }
-        };
+        return () -> rivalry.wrote(id, value, sent);
     }
 
     @Override
-    Consumer<IoResult> reading() {
+    LongConsumer reading() {
         Rivalry.Moment sent = rivalry.now(id);
-        return result -> {
-            if (result instanceof IoResult.Done(Payload data)) {
-                rivalry.read(id, value(data), sent, type.isExclusiveAccess());
-            }
-        };
+        return value -> rivalry.read(id, value, sent, type.isExclusiveAccess());
     }
 
     private void onStep(IoResult result) {

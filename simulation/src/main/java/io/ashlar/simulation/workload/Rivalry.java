@@ -38,7 +38,6 @@ public final class Rivalry {
     private @Nullable Long seen;
 
     private boolean hasWritten;
-    private long judged;
 
     public Rivalry(SimWorld world) {
         this.world = world;
@@ -53,16 +52,6 @@ public final class Rivalry {
         return rivals.getFirst().equals(rival)
                 ? rivals.getLast().value()
                 : rivals.getFirst().value();
-    }
-
-    /** How many windows were open. */
-    public long windows() {
-        return windows;
-    }
-
-    /** How many responses were checked in them. */
-    public long judged() {
-        return judged;
     }
 
     boolean isOwner(NodeId rival) {
@@ -112,7 +101,7 @@ public final class Rivalry {
         if (!isInWindow(sent)) {
             return;
         }
-        judged++;
+
         if (!rival.equals(owner)) {
             throw new Violation(
                     "F4", rival + " wrote " + value + " after " + owner + " had preempted it");
@@ -124,7 +113,7 @@ public final class Rivalry {
         if (!isInWindow(sent)) {
             return;
         }
-        judged++;
+
         if (!rival.equals(owner)) {
             if (isExclusive) {
                 throw new Violation("F4", rival + " read after " + owner + " had preempted it");

@@ -5,6 +5,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.simulation.initiator.DirectPath;
+import io.ashlar.simulation.initiator.HostLink;
 import io.ashlar.simulation.initiator.HostPath;
 import io.ashlar.simulation.initiator.HostStyle;
 import io.ashlar.simulation.world.SimNetwork;
@@ -16,13 +17,14 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A host that uses one block of a volume through one path at a time. It switches paths every few
  * seconds and on a timeout, abandoning the commands on the former path.
  */
-abstract class RovingHost implements HostPath.Listener {
+public abstract class RovingHost implements HostPath.Listener {
     private static final long PATIENCE_NANOS = 700 * SimWorld.MILLI;
     private static final int BLOCK_BYTES = 4096;
     private static final int OPEN_MAX = 8;
@@ -41,14 +43,9 @@ abstract class RovingHost implements HostPath.Listener {
     private long upToNanos;
     private boolean working = true;
 
-    RovingHost(
-            SimNetwork network,
-            SimWorld world,
-            NodeId id,
-            SimulatedHost.Targets targets,
-            VolumeId volume) {
+    RovingHost(SimNetwork network, NodeId id, SimulatedHost.Targets targets, VolumeId volume) {
         this.network = network;
-        this.world = world;
+        this.world = network.world();
         this.random = world.random().split();
         this.id = id;
         this.targets = targets;
@@ -69,11 +66,11 @@ abstract class RovingHost implements HostPath.Listener {
     /** The commands on the former path will get no response. */
     abstract void onPathGivenUp();
 
-    /** Returns the handler for the result of a write that is about to be sent. */
-    abstract Consumer<IoResult> writing(long value);
+    /** Returns what to do if a write that is about to be sent succeeds. */
+    abstract Runnable writing(long value);
 
-    /** Returns the handler for the result of a read that is about to be sent. */
-    abstract Consumer<IoResult> reading();
+    /** Returns the receiver of the value of a read that is about to be sent. */
+    abstract LongConsumer reading();
 
     private void turn() {
         world.after(random.skewed(2 * SimWorld.MILLI, 60 * SimWorld.MILLI), this::turn);
@@ -87,11 +84,25 @@ abstract class RovingHost implements HostPath.Listener {
         if (open.size() < OPEN_MAX) {
             if (random.chance(0.6)) {
                 long value = (long) id.value() << 32 | ++values;
-                send(new IoRequest.Write(volume, 0, block(value), false), writing(value));
+                Runnable written = writing(value);
+                transfer(new IoRequest.Write(volume, 0, block(value), false), _ -> written.run());
             } else {
-                send(new IoRequest.Read(volume, 0, BLOCK_BYTES), reading());
+                LongConsumer read = reading();
+                transfer(
+                        new IoRequest.Read(volume, 0, BLOCK_BYTES),
+                        data -> read.accept(value(data)));
             }
         }
+    }
+
+    private void transfer(IoRequest request, Consumer<Payload> onSuccess) {
+        send(
+                request,
+                result -> {
+                    if (result instanceof IoResult.Done(Payload data)) {
+                        onSuccess.accept(data);
+                    }
+                });
     }
 
     private static Payload block(long value) {
@@ -99,7 +110,7 @@ abstract class RovingHost implements HostPath.Listener {
     }
 
     /** Decodes the value in a block. */
-    static long value(Payload data) {
+    private static long value(Payload data) {
         return ByteBuffer.wrap(data.toByteArray()).getLong();
     }
 
@@ -116,16 +127,9 @@ abstract class RovingHost implements HostPath.Listener {
         upToNanos = world.nowNanos() + random.between(2 * SimWorld.SECOND, 6 * SimWorld.SECOND);
         SimulatedHost.Target target = targets.at(random.pick(targets.nodes()));
         if (target != null) {
+            var link = new HostLink(network, random.split(), id, target.process());
             HostPath fresh =
-                    new DirectPath(
-                            HostStyle.MULTIPATH,
-                            1,
-                            network,
-                            random.split(),
-                            id,
-                            target.process(),
-                            target.service(),
-                            this);
+                    new DirectPath(HostStyle.MULTIPATH, 1, link, target.iscsi().volumes(), this);
             path = fresh;
             fresh.login();
             expect(() -> fresh == path && !isUp);

@@ -3,6 +3,7 @@ package io.ashlar.simulation.workload;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
+import io.ashlar.common.queue.FanOut;
 import io.ashlar.iscsi.session.TargetContext;
 import io.ashlar.simulation.check.Operation;
 import io.ashlar.simulation.check.Violation;
@@ -14,7 +15,6 @@ import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoResult;
-import io.ashlar.volume.VolumeService;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimulatedHost implements HostPath.Listener {
     /** A node as the host reaches it. */
-    public record Target(SimProcess process, VolumeService service, TargetContext iscsi) {}
+    public record Target(SimProcess process, TargetContext iscsi) {}
 
     /** Looks up the nodes' current processes. */
     public interface Targets {
@@ -79,7 +79,6 @@ public final class SimulatedHost implements HostPath.Listener {
      */
     public SimulatedHost(
             SimNetwork network,
-            SimWorld world,
             NodeId id,
             Targets targets,
             Ledger ledger,
@@ -88,12 +87,12 @@ public final class SimulatedHost implements HostPath.Listener {
             HostStyle style) {
         this.own = own;
         this.style = style;
-        this.world = world;
+        this.world = network.world();
         this.random = world.random().split();
         this.id = id;
         this.ledger = ledger;
         this.settings = settings;
-        this.paths = new HostPaths(world, network, random.split(), id, style, targets, this);
+        this.paths = new HostPaths(network, random.split(), id, style, targets, this);
     }
 
     public NodeId id() {
@@ -117,19 +116,10 @@ public final class SimulatedHost implements HostPath.Listener {
 
     /** Reads every region once. */
     public void readEverything(Runnable done) {
-        int[] left = {settings.regions().size()};
-        for (Region region : settings.regions()) {
-            begin(
-                    HostOp.read(
-                            ledger,
-                            id.toString(),
-                            List.of(region),
-                            () -> {
-                                if (--left[0] == 0) {
-                                    done.run();
-                                }
-                            }));
-        }
+        FanOut.forAll(
+                settings.regions(),
+                (region, one) -> begin(HostOp.read(ledger, id.toString(), List.of(region), one)),
+                done);
     }
 
     // ---- paths

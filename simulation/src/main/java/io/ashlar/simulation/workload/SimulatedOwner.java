@@ -7,6 +7,7 @@ import io.ashlar.common.Shard;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
+import io.ashlar.common.queue.FanOut;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
@@ -21,7 +22,6 @@ import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimShard;
 import io.ashlar.simulation.world.SimWorld;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -107,14 +107,9 @@ public final class SimulatedOwner {
         metadata.watch(shard, this::onState);
     }
 
-    /** Stops the clients from issuing new requests. */
-    public void stopWork() {
-        working = false;
-    }
-
-    /** Resumes the clients. */
-    public void startWork() {
-        working = true;
+    /** Stops the clients from issuing new requests, or resumes them. */
+    public void setWorking(boolean working) {
+        this.working = working;
     }
 
     public int inFlight() {
@@ -140,16 +135,7 @@ public final class SimulatedOwner {
             }
             List<Region> all =
                     settings.regions.stream().filter(r -> r.volume().equals(volume)).toList();
-            int[] left = {all.size()};
-            for (Region region : all) {
-                tenure.read(
-                        List.of(region),
-                        () -> {
-                            if (--left[0] == 0) {
-                                done.run();
-                            }
-                        });
-            }
+            FanOut.forAll(all, (region, one) -> tenure.read(List.of(region), one), done);
         });
     }
 
@@ -353,10 +339,7 @@ public final class SimulatedOwner {
 
         private void write(List<Region> parts) {
             long value = ledger.newValue();
-            int length = parts.getLast().end() - parts.getFirst().offset();
-            ByteBuffer buffer = ByteBuffer.allocate(length);
-            parts.forEach(part -> part.fill(buffer, value));
-            Payload data = Payload.of(buffer.array());
+            Payload data = Region.contents(parts, value);
             Region first = parts.getFirst();
             PgId pg = record.placementGroup(first.chunk(), pool);
             Ledger.Request request = ledger.begin(pg, accessEpoch, parts, true, value, note());
@@ -385,9 +368,7 @@ public final class SimulatedOwner {
                 write(List.of(part));
                 return;
             }
-            ByteBuffer buffer = ByteBuffer.allocate(part.length());
-            part.fill(buffer, bits);
-            Payload data = Payload.of(buffer.array());
+            Payload data = Region.contents(List.of(part), bits);
             PgId pg = record.placementGroup(part.chunk(), pool);
             Ledger.Request request =
                     ledger.begin(pg, accessEpoch, List.of(part), true, holds | bits, note());

@@ -4,6 +4,7 @@ import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.queue.FanOut;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
@@ -165,19 +166,7 @@ public final class SnapshotWorkload {
 
     /** Reads every register of every snapshot. */
     public void verifyAll(Runnable done) {
-        int[] left = {frozen.size()};
-        if (frozen.isEmpty()) {
-            done.run();
-        }
-        for (FrozenRegister shot : List.copyOf(frozen)) {
-            verify(
-                    shot,
-                    () -> {
-                        if (--left[0] == 0) {
-                            done.run();
-                        }
-                    });
-        }
+        FanOut.forAll(frozen, this::verify, done);
     }
 
     private void verify(FrozenRegister shot, Runnable done) {

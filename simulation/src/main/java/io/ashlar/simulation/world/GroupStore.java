@@ -146,33 +146,29 @@ final class GroupStore {
 
     /** The number of the first corrupt block in the range, or -1. */
     int firstDamaged(BlockRange range) {
-        NavigableMap<Integer, Block> blocks = chunks.get(range.chunk());
-        if (blocks != null) {
-            for (var entry : blocks.subMap(range.first(), range.end()).entrySet()) {
-                if (entry.getValue().damaged()) {
-                    return entry.getKey();
-                }
+        for (var entry : stored(range).entrySet()) {
+            if (entry.getValue().damaged()) {
+                return entry.getKey();
             }
         }
         return -1;
     }
 
-    boolean isLost(BlockRange range) {
+    /** The stored blocks of a range, by number. */
+    private Map<Integer, Block> stored(BlockRange range) {
         NavigableMap<Integer, Block> blocks = chunks.get(range.chunk());
-        return blocks != null
-                && blocks.subMap(range.first(), range.end()).values().stream()
-                        .anyMatch(Block::lost);
+        return blocks == null ? Map.of() : blocks.subMap(range.first(), range.end());
+    }
+
+    boolean isLost(BlockRange range) {
+        return stored(range).values().stream().anyMatch(Block::lost);
     }
 
     Inspection inspect(BlockRange range) {
         int[] checksums = read(range).checksums();
         BitSet damaged = new BitSet();
-        NavigableMap<Integer, Block> blocks = chunks.get(range.chunk());
-        if (blocks != null) {
-            blocks.subMap(range.first(), range.end())
-                    .forEach((number, block) ->
-                            damaged.set(number - range.first(), block.damaged()));
-        }
+        stored(range)
+                .forEach((number, block) -> damaged.set(number - range.first(), block.damaged()));
         return new Inspection(checksums, damaged);
     }
 
@@ -194,15 +190,12 @@ final class GroupStore {
         if (range.chunk().isOfFirstLayer()) {
             Arrays.fill(checksums, Crc32c.OF_ZERO_BLOCK);
         } // else they are Blocks.ABSENT
-        NavigableMap<Integer, Block> blocks = chunks.get(range.chunk());
-        if (blocks != null) {
-            blocks.subMap(range.first(), range.end())
-                    .forEach((number, block) -> {
-                        int at = number - range.first();
-                        block.data().copyTo(0, data, at * Sizes.BLOCK_BYTES, Sizes.BLOCK_BYTES);
-                        checksums[at] = block.checksum();
-                    });
-        }
+        stored(range)
+                .forEach((number, block) -> {
+                    int at = number - range.first();
+                    block.data().copyTo(0, data, at * Sizes.BLOCK_BYTES, Sizes.BLOCK_BYTES);
+                    checksums[at] = block.checksum();
+                });
         return new Blocks(Payload.of(data), checksums);
     }
 

@@ -7,6 +7,7 @@ import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.state.ControlState;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,6 +38,7 @@ public final class SimControlLog {
      * @param viewLagNanosMax slowest normal update of a view
      * @param flaw the injected bug of the state machine
      */
+    @RecordBuilder
     public record Settings(
             long commitNanosMin,
             long commitNanosMax,
@@ -44,19 +46,8 @@ public final class SimControlLog {
             long lateNanosMax,
             double lostChance,
             long viewLagNanosMax,
-            ControlFlaw flaw) {
-        /** A copy with an injected bug. */
-        public Settings with(ControlFlaw other) {
-            return new Settings(
-                    commitNanosMin,
-                    commitNanosMax,
-                    lateChance,
-                    lateNanosMax,
-                    lostChance,
-                    viewLagNanosMax,
-                    other);
-        }
-    }
+            ControlFlaw flaw)
+            implements SimControlLogSettingsBuilder.With {}
 
     private static final long RETRY_NANOS = 50 * SimWorld.MILLI;
     private static final long ELECTION_NANOS_MIN = 300 * SimWorld.MILLI;

@@ -14,6 +14,7 @@ import io.ashlar.common.Sizes;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.replication.coding.Fragment;
 import io.ashlar.replication.split.Layout;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +50,7 @@ public final class SimDisk {
      * @param slowNanosMax slowest write, fsync or read
      * @param flaw the injected bug
      */
+    @RecordBuilder
     public record Settings(
             long applyNanosMin,
             long applyNanosMax,
@@ -56,19 +58,8 @@ public final class SimDisk {
             long syncNanosMax,
             double slowChance,
             long slowNanosMax,
-            Flaw flaw) {
-        /** A copy with an injected bug. */
-        public Settings with(Flaw other) {
-            return new Settings(
-                    applyNanosMin,
-                    applyNanosMax,
-                    syncNanosMin,
-                    syncNanosMax,
-                    slowChance,
-                    slowNanosMax,
-                    other);
-        }
-    }
+            Flaw flaw)
+            implements SimDiskSettingsBuilder.With {}
 
     /** A deliberate violation of a device's guarantees, to test the checkers. */
     public enum Flaw {

@@ -165,37 +165,19 @@ public final class SimMetadata implements MetadataClient {
     @Override
     public void submit(Command command, Executor executor, Consumer<Outcome> done) {
         boolean[] answered = new boolean[1];
-        process.emit(() -> propose(command, executor, done, answered));
-        process.after(
-                SimControlLog.PROPOSER_PATIENCE_NANOS,
-                () -> {
+        Consumer<Outcome> answer =
+                outcome -> {
                     if (!answered[0]) {
                         answered[0] = true;
-                        executor.execute(
-                                () -> done.accept(new Outcome.Unknown("no answer in time")));
+                        executor.execute(() -> done.accept(outcome));
                     }
-                });
-    }
-
-    private void propose(
-            Command command, Executor executor, Consumer<Outcome> done, boolean[] answered) {
-        log.propose(
-                process,
-                command,
-                applied ->
-                        process.after(
-                                0,
-                                () ->
-                                        whenAt(
-                                                applied,
-                                                () -> {
-                                                    if (!answered[0]) {
-                                                        answered[0] = true;
-                                                        Outcome outcome = log.outcomeAt(applied);
-                                                        executor.execute(
-                                                                () -> done.accept(outcome));
-                                                    }
-                                                })));
+                };
+        Consumer<Integer> applied =
+                at -> process.after(0, () -> whenAt(at, () -> answer.accept(log.outcomeAt(at))));
+        process.emit(() -> log.propose(process, command, applied));
+        process.after(
+                SimControlLog.PROPOSER_PATIENCE_NANOS,
+                () -> answer.accept(new Outcome.Unknown("no answer in time")));
     }
 
     @Override

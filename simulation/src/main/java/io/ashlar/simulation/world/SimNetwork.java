@@ -6,7 +6,9 @@ import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,13 +36,15 @@ public final class SimNetwork {
      * @param closeFormerStreams whether a receiver discards the rest of an old stream before it
      *     accepts a new one; false only in a test of the checkers
      */
+    @RecordBuilder
     public record Settings(
             long delayNanosMin,
             long delayNanosMax,
             double spikeChance,
             long spikeNanosMax,
             int codecEvery,
-            boolean closeFormerStreams) {}
+            boolean closeFormerStreams)
+            implements SimNetworkSettingsBuilder.With {}
 
     /** Sees every message when it is sent. */
     public interface Observer {
@@ -99,7 +103,7 @@ public final class SimNetwork {
         return settings;
     }
 
-    SimWorld world() {
+    public SimWorld world() {
         return world;
     }
 
@@ -322,16 +326,14 @@ public final class SimNetwork {
 
     public void healAll() {
         healLanes();
-        for (Link link : cuts.stream().sorted(SimNetwork::compare).toList()) {
+        for (Link link :
+                cuts.stream()
+                        .sorted(Comparator.comparing(Link::from).thenComparing(Link::to))
+                        .toList()) {
             heal(link.from, link.to);
         }
         List.copyOf(deafSinceNanos.keySet()).forEach(this::endDeafness);
         stalledUntilNanos.clear();
-    }
-
-    private static int compare(Link one, Link other) {
-        int byFrom = one.from.compareTo(other.from);
-        return byFrom != 0 ? byFrom : one.to.compareTo(other.to);
     }
 
     /** Breaks a random subset of the streams between two nodes. */
@@ -364,10 +366,5 @@ public final class SimNetwork {
                 breakStream(stream);
             }
         }
-    }
-
-    /** All lanes; each has its own stream. */
-    static Lane[] lanes() {
-        return Lane.values();
     }
 }

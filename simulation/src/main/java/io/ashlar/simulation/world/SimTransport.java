@@ -49,7 +49,7 @@ public final class SimTransport implements PeerTransport {
         this.network = network;
         this.process = process;
         this.shard = process.shard("transport");
-        for (Lane lane : SimNetwork.lanes()) {
+        for (Lane lane : Lane.values()) {
             families.put(lane, new ArrayList<>());
             outgoing.put(lane, new TreeMap<>());
             attempts.put(lane, new TreeMap<>());
@@ -149,7 +149,7 @@ public final class SimTransport implements PeerTransport {
     /** Connects to these nodes, and reconnects for the life of the process. */
     public void start(Iterable<NodeId> peers) {
         started = true;
-        for (Lane lane : SimNetwork.lanes()) {
+        for (Lane lane : Lane.values()) {
             for (NodeId peer : peers) {
                 if (!peer.equals(self().node())) {
                     connectLater(lane, peer);

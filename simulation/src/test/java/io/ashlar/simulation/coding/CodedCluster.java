@@ -57,7 +57,8 @@ final class CodedCluster {
     }
 
     CodedCluster(Options.Cluster shape, String code, int chunks, int chunkBlocks) {
-        Options options = CalmOptions.of(SEED, shape).under(Options.Load.idle()).withDrift(0);
+        Options options =
+                CalmOptions.of(SEED, shape).under(Options.Load.idle()).withClockDriftMax(0);
         cluster =
                 new SimulatedCluster(
                         SEED,
@@ -109,7 +110,7 @@ final class CodedCluster {
     }
 
     void scrub() {
-        cluster.scrub();
+        cluster.planner().scrub();
         awaitEnd();
     }
 

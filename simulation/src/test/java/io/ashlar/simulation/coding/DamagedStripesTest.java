@@ -42,7 +42,7 @@ final class DamagedStripesTest {
                         "volume v: 2 blocks have no intact copy, in bytes 40960-45055, 565248-569343");
         assertThat(coded.lostBlocks()).containsExactly(10, 138);
 
-        coded.cluster.drain(parity);
+        coded.cluster.planner().drain(parity);
         coded.awaitEnd();
         assertThat(coded.cluster.newest().jobs().open()).isEmpty();
         assertThat(coded.pool().coding().holdsOn(parity)).isFalse();

@@ -71,7 +71,7 @@ final class FragmentPromisesTest {
         var coded =
                 new CodedCluster(CodedCluster.shape(3, 2, 2), "2+1", 1, CodedCluster.CHUNK_BLOCKS);
         NodeId hit = coded.holder(2);
-        coded.cluster.drain(coded.holder(0));
+        coded.cluster.planner().drain(coded.holder(0));
         coded.run(5);
         coded.cluster
                 .workingDisk(coded.stripe(0).fragments().get(2).device())

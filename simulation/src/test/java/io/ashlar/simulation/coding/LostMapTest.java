@@ -58,7 +58,7 @@ final class LostMapTest {
         coded.cluster.kill(away);
         coded.run(5);
         coded.disk(coded.group().primary()).corrupt(coded.mapId(0), 0);
-        coded.cluster.scrub();
+        coded.cluster.planner().scrub();
         coded.run(5);
         assertThat(coded.said(HealthCode.BLOCKS_LOST)).hasSize(1);
 
@@ -78,7 +78,7 @@ final class LostMapTest {
         coded.corruptMap();
         coded.cluster.kill(away);
         coded.run(5);
-        coded.cluster.scrub();
+        coded.cluster.planner().scrub();
         coded.run(5);
         coded.contents.snapshot(coded.volume);
         coded.contents.write(coded.volume, 0, 200);
@@ -107,7 +107,7 @@ final class LostMapTest {
         coded.corruptMap();
         coded.scrub();
 
-        coded.cluster.drain(holder);
+        coded.cluster.planner().drain(holder);
         coded.awaitEnd();
 
         assertThat(coded.cluster.newest().jobs().open()).isEmpty();
@@ -126,7 +126,7 @@ final class LostMapTest {
         down.forEach(coded.cluster::kill);
         coded.run(5);
         coded.corruptMap();
-        coded.cluster.scrub();
+        coded.cluster.planner().scrub();
         coded.run(5);
 
         down.forEach(coded.cluster::restart);

@@ -50,7 +50,7 @@ final class StaleOfferTest {
         var cluster =
                 new SimulatedCluster(
                         SEED,
-                        Options.random(SEED).on(4, 3, 1, 1).withPowerCut(false),
+                        Options.random(SEED).on(4, 3, 1, 1).withEndWithPowerCut(false),
                         new ReplicationProgram(rules, ReplicationProgram.settings(SEED)),
                         false);
         SimWorld world = cluster.world();

@@ -128,7 +128,8 @@ final class BrokenLinkTest {
      * enough is one, too.
      */
     private static Options options(long seed, int copies) {
-        Options drawn = Options.random(seed).on(3, copies, copies - 1, 4).withPowerCut(false);
+        Options drawn =
+                Options.random(seed).on(3, copies, copies - 1, 4).withEndWithPowerCut(false);
         SimNetwork.Settings network = drawn.network();
         SimControlLog.Settings log = drawn.log();
         return drawn.with(

@@ -49,13 +49,13 @@ final class CutOffLeaderTest {
     }
 
     private static List<String> run(long seed, ControlFlaw flaw) {
-        Options drawn = Options.random(seed).on(5, 2, 1, 1).withPowerCut(false);
+        Options drawn = Options.random(seed).on(5, 2, 1, 1).withEndWithPowerCut(false);
         Options options =
                 drawn.under(
                                 drawn.load()
                                         .from(HostStyle.NVME_WITH_ABORT)
                                         .busy(8, 10 * SimWorld.MILLI, 0.5, 5 * SimWorld.MILLI))
-                        .with(drawn.log().with(flaw));
+                        .with(drawn.log().withFlaw(flaw));
         // The owner must still serve its hosts when it has been replaced.
         SimulatedCluster cluster =
                 new SimulatedCluster(

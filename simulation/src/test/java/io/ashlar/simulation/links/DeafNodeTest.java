@@ -68,7 +68,7 @@ final class DeafNodeTest {
     }
 
     private static void run(long seed, boolean leads, PgRules groups, FenceRules fences) {
-        Options drawn = Options.random(seed).on(3, 3, 2, 4).withPowerCut(false);
+        Options drawn = Options.random(seed).on(3, 3, 2, 4).withEndWithPowerCut(false);
         Options options = drawn.with(withoutSpikes(drawn.network()));
         SimulatedCluster cluster =
                 new SimulatedCluster(

@@ -131,11 +131,12 @@ final class LinuxHost {
         }
 
         void onLogin() {
-            if (!target.service().acceptsHosts()) {
+            if (!target.iscsi().volumes().acceptsHosts()) {
                 toHost(() -> drop(this, "refused"));
                 return;
             }
-            target.service()
+            target.iscsi()
+                    .volumes()
                     .associate(
                             new AssociationId(name, name + ",i,0x1", node),
                             this::onEvent,
@@ -166,7 +167,10 @@ final class LinuxHost {
         }
 
         PathState state() {
-            return target.service().paths(volume, name).getOrDefault(node, PathState.UNAVAILABLE);
+            return target.iscsi()
+                    .volumes()
+                    .paths(volume, name)
+                    .getOrDefault(node, PathState.UNAVAILABLE);
         }
     }
 

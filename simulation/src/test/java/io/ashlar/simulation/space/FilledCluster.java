@@ -59,7 +59,7 @@ final class FilledCluster {
                 Options.random(SEED)
                         .on(shape)
                         .under(Options.Load.idle())
-                        .withDrift(0)
+                        .withClockDriftMax(0)
                         .with(new SimNetwork.Settings(MILLI / 30, MILLI, 0, MILLI, 7, true))
                         .with(
                                 new SimDisk.Settings(

@@ -165,7 +165,7 @@ final class HungDiskTest {
     @ValueSource(longs = {0, 800 * MILLI})
     void aHungPrimaryHandsOverWhileARemovalWaitsForItsFsync(long sinceKillNanos) {
         // Protects pools with cached writes, whose primaries fsync before they remove a member.
-        start(CalmOptions.of(SEED, shape(3, 1)).withCaches());
+        start(CalmOptions.of(SEED, shape(3, 1)).withCached(true));
         load.sendFromFirst(2);
         cluster.world().runFor(SECOND);
         cluster.log().handOver(new NodeId(1));
