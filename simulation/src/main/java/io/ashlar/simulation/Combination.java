@@ -114,6 +114,7 @@ final class Combination {
             if (kind != FaultKind.UPGRADE_NODE
                     && kind != FaultKind.BREAK_LANE
                     && kind != FaultKind.CHANGE_TIMERS
+                    && kind != FaultKind.RESTART_UNNOTICED
                     && has()
                     && (kind != FaultKind.SLOW_DISK || random.chance(0.3))) {
                 kinds.add(kind);
