@@ -5,10 +5,8 @@ import io.ashlar.control.checks.HealthChecks.Raised;
 import io.ashlar.metadata.healing.Votes;
 
 /** The Raft quorum and the placement groups. */
-final class AvailabilityChecks {
-    private AvailabilityChecks() {}
-
-    static void run(ClusterSurvey survey, Raised raised) {
+record AvailabilityChecks(ClusterSurvey survey, Raised raised) {
+    void run() {
         if (!survey.isInTouch()) {
             int self = survey.self().value();
             raised.add(
@@ -24,8 +22,8 @@ final class AvailabilityChecks {
                     "start all of its voters; the first node's log says what it waits for");
         } else {
             // Only with a leader: a stale view would blame groups that others serve.
-            survey.groups().forEach((pool, groups) -> checkPool(pool, groups, raised));
-            checkQuorum(survey, raised);
+            survey.groups().forEach((pool, groups) -> checkPool(pool, groups));
+            checkQuorum();
         }
     }
 
@@ -33,7 +31,7 @@ final class AvailabilityChecks {
      * A cluster of one or two nodes cannot have a spare voter. It is warned only if a pool is meant
      * to survive the loss of one of the two.
      */
-    private static void checkQuorum(ClusterSurvey survey, Raised raised) {
+    private void checkQuorum() {
         if (survey.nodes().size() == 2
                 && survey.state().pools().values().stream()
                         .anyMatch(pool -> pool.replicas() > 1 && pool.inSyncMin() == 1)) {
@@ -68,7 +66,7 @@ final class AvailabilityChecks {
         }
     }
 
-    private static void checkPool(String pool, Schemas.Groups groups, Raised raised) {
+    private void checkPool(String pool, Schemas.Groups groups) {
         String message = "pool %s: %s of %s placement groups are %s";
         if (groups.unavailable() > 0) {
             raised.add(

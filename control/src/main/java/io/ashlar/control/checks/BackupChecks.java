@@ -22,15 +22,13 @@ import java.util.SortedSet;
 import java.util.stream.Collectors;
 
 /** Checks backup policies. */
-public final class BackupChecks {
+public record BackupChecks(ClusterSurvey survey, Raised raised) {
     /** A backup is overdue one period after its scheduled time, and at least this long after it. */
     private static final long GRACE_MILLIS = Duration.ofMinutes(10).toMillis();
 
     private static final int NAMED_MAX = 5;
 
-    private BackupChecks() {}
-
-    static void run(ClusterSurvey survey, Raised raised) {
+    void run() {
         ControlState state = survey.state();
         for (BackupPolicy policy : state.backups().policies().values()) {
             String subject = "policy/" + policy.name();
@@ -75,8 +73,8 @@ public final class BackupChecks {
                         "put its objects back and run 'ashlar backup verify %s', or accept the loss with 'ashlar backup policy set %s --forget-lost'"
                                 .formatted(policy.name(), policy.name()));
             }
-            checkLostVolumes(state, policy, members.isEmpty(), raised);
-            checkSkipped(state, policy, members, raised);
+            checkLostVolumes(state, policy, members.isEmpty());
+            checkSkipped(state, policy, members);
         }
     }
 
@@ -103,8 +101,7 @@ public final class BackupChecks {
                                         + ", which the cluster cannot read; overwrite or discard the blocks that 'ashlar scrub status' lists"));
     }
 
-    private static void checkLostVolumes(
-            ControlState state, BackupPolicy policy, boolean isEmpty, Raised raised) {
+    private void checkLostVolumes(ControlState state, BackupPolicy policy, boolean isEmpty) {
         Map<BackupPolicy.Loss, List<String>> lost = new EnumMap<>(BackupPolicy.Loss.class);
         policy.lostVolumes(state)
                 .forEach((name, loss) ->
@@ -149,8 +146,7 @@ public final class BackupChecks {
                 : policy.settings().due(newest) + period + Math.max(period, GRACE_MILLIS);
     }
 
-    private static void checkSkipped(
-            ControlState state, BackupPolicy policy, List<VolumeRecord> members, Raised raised) {
+    private void checkSkipped(ControlState state, BackupPolicy policy, List<VolumeRecord> members) {
         for (VolumeRecord volume : members) {
             if (state.isIncomplete(volume.id()) && !state.mirrors().isStandby(volume.id())) {
                 raised.add(

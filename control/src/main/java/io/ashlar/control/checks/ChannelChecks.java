@@ -4,10 +4,8 @@ import io.ashlar.control.checks.HealthChecks.Raised;
 import io.ashlar.metadata.health.NotificationChannel;
 
 /** Checks that notifications are delivered. */
-final class ChannelChecks {
-    private ChannelChecks() {}
-
-    static void run(ClusterSurvey survey, Raised raised) {
+record ChannelChecks(ClusterSurvey survey, Raised raised) {
+    void run() {
         for (NotificationChannel channel : survey.state().administration().channels().values()) {
             if (!channel.error().isEmpty()) {
                 raised.add(

@@ -18,9 +18,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** The fragments of erasure-coded pools. */
-public final class CodingChecks {
-    private CodingChecks() {}
-
+public record CodingChecks(ClusterSurvey survey, Raised raised) {
     /** How many more failure domains each pool with stripes may lose, by its name. */
     public static SortedMap<String, Integer> failuresSurvived(ClusterSurvey survey) {
         SortedMap<String, Integer> survived = new TreeMap<>();
@@ -29,10 +27,10 @@ public final class CodingChecks {
         return survived;
     }
 
-    static void run(ClusterSurvey survey, Raised raised) {
+    void run() {
         for (Pool pool : codedPools(survey)) {
-            checkFragments(pool, survey.rules(), raised);
-            checkProgress(pool, survey, raised);
+            checkFragments(pool, survey.rules());
+            checkProgress(pool);
         }
     }
 
@@ -43,7 +41,7 @@ public final class CodingChecks {
                 .toList();
     }
 
-    private static void checkFragments(Pool pool, HealthRules rules, Raised raised) {
+    private void checkFragments(Pool pool, HealthRules rules) {
         FragmentRedundancy reachable = rules.reachableFragments(pool);
         SortedSet<String> missing = reachable.missingDomains();
         String subject = Subjects.pool(pool.name());
@@ -86,7 +84,7 @@ public final class CodingChecks {
         }
     }
 
-    private static void checkProgress(Pool pool, ClusterSurvey survey, Raised raised) {
+    private void checkProgress(Pool pool) {
         PoolCoding coding = pool.coding();
         ErasureCode code = coding.code().orElse(null);
         if (code != null && !coding.canEncode()) {
@@ -98,11 +96,11 @@ public final class CodingChecks {
                                     pool.name(), code, code.width(), coding.layout().openDomains()),
                     "add or uncordon a node, or choose a narrower code with 'ashlar pool set --code'");
         } else {
-            checkSpace(pool, survey, raised);
+            checkSpace(pool);
         }
     }
 
-    private static void checkSpace(Pool pool, ClusterSurvey survey, Raised raised) {
+    private void checkSpace(Pool pool) {
         ErasureCode code = pool.coding().code().orElse(null);
         // Until then, primaries know only the free percentage of a member's fullest device.
         boolean goesByPercent = code == null && survey.state().versions().active() < 4;

@@ -20,15 +20,13 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Names the volumes and ranges that cannot be read, from the recorded damage and from scrubs. */
-final class DamageChecks {
+record DamageChecks(ClusterSurvey survey, Raised raised) {
     private static final int RANGES_NAMED = 6;
 
     /** A placeholder, so that the ranges of one message are merged regardless of their volume. */
     private static final VolumeId ANY = new VolumeId(1);
 
-    private DamageChecks() {}
-
-    static void run(ClusterSurvey survey, Raised raised) {
+    void run() {
         ControlState state = survey.state();
         SortedMap<String, List<Range>> lost = byName(state, Kind.LOST);
         addScrubbed(survey, lost);

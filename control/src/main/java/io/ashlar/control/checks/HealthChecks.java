@@ -92,23 +92,23 @@ public final class HealthChecks {
 
     private static List<Condition> check(ClusterSurvey survey) {
         var raised = new Raised();
-        AvailabilityChecks.run(survey, raised);
-        LayoutChecks.run(survey, raised);
-        CodingChecks.run(survey, raised);
-        NodeChecks.run(survey, raised);
+        new AvailabilityChecks(survey, raised).run();
+        new LayoutChecks(survey, raised).run();
+        new CodingChecks(survey, raised).run();
+        new NodeChecks(survey, raised).run();
 
-        LinkChecks.run(survey, raised);
-        StorageChecks.run(survey, raised);
-        DamageChecks.run(survey, raised);
-        KeyChecks.run(survey, raised);
-        SnapshotChecks.run(survey, raised);
-        LockChecks.run(survey, raised);
-        BackupChecks.run(survey, raised);
-        MirrorChecks.run(survey, raised);
-        JobChecks.run(survey, raised);
-        ChannelChecks.run(survey, raised);
-        UpgradeChecks.run(survey, raised);
-        RecoveryChecks.run(survey, raised);
+        new LinkChecks(survey, raised).run();
+        new StorageChecks(survey, raised).run();
+        new DamageChecks(survey, raised).run();
+        new KeyChecks(survey, raised).run();
+        new SnapshotChecks(survey, raised).run();
+        new LockChecks(survey, raised).run();
+        new BackupChecks(survey, raised).run();
+        new MirrorChecks(survey, raised).run();
+        new JobChecks(survey, raised).run();
+        new ChannelChecks(survey, raised).run();
+        new UpgradeChecks(survey, raised).run();
+        new RecoveryChecks(survey, raised).run();
         for (var answer : survey.answers().values()) {
             if (answer.conditions() != null) {
                 answer.conditions().forEach(raised::add);

@@ -8,12 +8,10 @@ import java.util.Locale;
 import java.util.Objects;
 
 /** Jobs that have failed or make no progress. */
-final class JobChecks {
+record JobChecks(ClusterSurvey survey, Raised raised) {
     private static final Duration FAILURE_SHOWN = Duration.ofDays(1);
 
-    private JobChecks() {}
-
-    static void run(ClusterSurvey survey, Raised raised) {
+    void run() {
         for (Job job : survey.jobs()) {
             String subject = "job/" + job.id();
             String name = "job %s (%s)".formatted(job.id(), job.kind().toLowerCase(Locale.ROOT));

@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Detects nodes that lack a cluster key, and counts what they cannot decrypt. */
-final class KeyChecks {
+record KeyChecks(ClusterSurvey survey, Raised raised) {
     /** The number of volumes and hosts that are encrypted with one key. */
     private record Users(int volumes, int hosts) {
         Users plus(Users other) {
@@ -18,14 +18,12 @@ final class KeyChecks {
         }
     }
 
-    private KeyChecks() {}
-
-    static void run(ClusterSurvey survey, Raised raised) {
+    void run() {
         ControlState state = survey.state();
         SortedMap<String, Users> users = usersByKey(state);
         survey.answers().values().stream()
                 .filter(answer -> !state.isWitness(new NodeId(answer.node())))
-                .forEach(answer -> checkNode(state, answer, users, raised));
+                .forEach(answer -> checkNode(state, answer, users));
         long unencrypted =
                 state.hosts().values().stream().filter(host -> host.clear().isPresent()).count();
         if (unencrypted > 0) {
@@ -52,11 +50,8 @@ final class KeyChecks {
         return users;
     }
 
-    private static void checkNode(
-            ControlState state,
-            Schemas.Local answer,
-            SortedMap<String, Users> users,
-            Raised raised) {
+    private void checkNode(
+            ControlState state, Schemas.Local answer, SortedMap<String, Users> users) {
         String subject = Subjects.node(answer.node());
         Schemas.NodeKeys keys = answer.keys();
         List<String> known = keys == null ? List.of() : keys.ids();

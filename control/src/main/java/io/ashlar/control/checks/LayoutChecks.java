@@ -13,28 +13,25 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Whether two servers or two sites still survive the loss of either (docs/layouts.md). */
-final class LayoutChecks {
+record LayoutChecks(ClusterSurvey survey, Raised raised) {
     private static final String CATCH_UP =
             "bring back the missing nodes or disks, and stop no others until they have caught up";
 
-    private LayoutChecks() {}
-
-    static void run(ClusterSurvey survey, Raised raised) {
+    void run() {
         if (!survey.isInTouch()) {
             return;
         }
         ControlState state = survey.state();
         HealthRules health = survey.rules();
         for (Pool pool : state.pools().values()) {
-            checkReplicas(state, pool, health, raised);
-            checkLayout(state, pool, raised);
+            checkReplicas(state, pool, health);
+            checkLayout(state, pool);
         }
-        checkVoters(survey, raised);
+        checkVoters();
     }
 
     /** Below the pool's minimum, a group is reported as unavailable instead. */
-    private static void checkReplicas(
-            ControlState state, Pool pool, HealthRules health, Raised raised) {
+    private void checkReplicas(ControlState state, Pool pool, HealthRules health) {
         int alone = 0;
         SortedMap<String, Integer> inOneSite = new TreeMap<>();
         for (PgConfig group : state.groupsOf(pool.id())) {
@@ -64,7 +61,7 @@ final class LayoutChecks {
                         CATCH_UP));
     }
 
-    private static void checkLayout(ControlState state, Pool pool, Raised raised) {
+    private void checkLayout(ControlState state, Pool pool) {
         String problem = LayoutRules.problem(state, pool);
         List<String> sites = Topology.defaultSites(state);
         if (problem == null
@@ -88,7 +85,7 @@ final class LayoutChecks {
         }
     }
 
-    private static void checkVoters(ClusterSurvey survey, Raised raised) {
+    private void checkVoters() {
         ControlState state = survey.state();
         for (String site : Topology.spannedSites(state)) {
             long there =

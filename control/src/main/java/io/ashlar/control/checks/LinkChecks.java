@@ -10,10 +10,8 @@ import io.ashlar.metadata.planning.Links.Link;
 import java.util.List;
 
 /** The network between nodes. */
-final class LinkChecks {
-    private LinkChecks() {}
-
-    static void run(ClusterSurvey survey, Raised raised) {
+record LinkChecks(ClusterSurvey survey, Raised raised) {
+    void run() {
         for (Link link : survey.lostLinks()) {
             boolean isBothWays = survey.lostLinks().contains(new Link(link.to(), link.from()));
             if ((!isBothWays || link.from().compareTo(link.to()) < 0)
@@ -23,7 +21,7 @@ final class LinkChecks {
         }
         for (Schemas.Node node : survey.nodes()) {
             if (node.links() != null) {
-                node.links().forEach(link -> checkTransport(node.id(), link, raised));
+                node.links().forEach(link -> checkTransport(node.id(), link));
             }
         }
     }
@@ -58,7 +56,7 @@ final class LinkChecks {
                                 links.yields(link.from()) ? from : to));
     }
 
-    private static void checkTransport(int from, Schemas.DataLink link, Raised raised) {
+    private void checkTransport(int from, Schemas.DataLink link) {
         if (link.reason() != null) {
             raised.add(
                     HealthCode.UCX_FALLBACK,

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.SortedSet;
 
 /** Reports pending changes that would weaken or end locks. */
-final class LockChecks {
+record LockChecks(ClusterSurvey survey, Raised raised) {
     private static final Set<String> UNMUTABLE =
             Set.of(HealthCode.CHANGE_DELAYED.name(), HealthCode.LOCK_RELEASE_REQUESTED.name());
 
@@ -29,8 +29,6 @@ final class LockChecks {
                     HealthCode.VOLUME_BACKUP_DISPLACED.name(),
                     HealthCode.VOLUME_BACKUP_OVERDUE.name());
 
-    private LockChecks() {}
-
     /** False for the conditions that a stolen token must not hide. */
     static boolean mayBeMuted(ControlState state, String code) {
         return !UNMUTABLE.contains(code)
@@ -38,7 +36,7 @@ final class LockChecks {
                         && UNMUTABLE_UNDER_LOCK.contains(code));
     }
 
-    static void run(ClusterSurvey survey, Raised raised) {
+    void run() {
         LockBook book = survey.state().locks();
         for (LockBook.PendingChange change : book.pending()) {
             raised.add(
@@ -57,16 +55,15 @@ final class LockChecks {
                     "if nobody intended it, that server is compromised: disconnect it");
         }
         BackupBook backups = survey.state().backups();
-        backups.repositories().values().forEach(each -> checkObjectLocks(survey, each, raised));
-        backups.policies().values().forEach(each -> checkExtraBackups(survey, each, raised));
+        backups.repositories().values().forEach(this::checkObjectLocks);
+        backups.policies().values().forEach(this::checkExtraBackups);
     }
 
     /**
      * Occasional extra backups are normal, so they are reported only if they make up most of the
      * latest ones.
      */
-    private static void checkExtraBackups(
-            ClusterSurvey survey, BackupPolicy policy, Raised raised) {
+    private void checkExtraBackups(BackupPolicy policy) {
         long delaySeconds = survey.state().locks().settings().delaySeconds();
         SortedSet<Long> extra =
                 policy.status().ledger().extraWithin(delaySeconds, survey.nowMillis());
@@ -88,8 +85,7 @@ final class LockChecks {
     }
 
     /** Only a backup extends them. */
-    private static void checkObjectLocks(
-            ClusterSurvey survey, BackupRepository repository, Raised raised) {
+    private void checkObjectLocks(BackupRepository repository) {
         long lockMillis = repository.options().objectLockSeconds() * 1000;
         OptionalLong newest =
                 survey.state().backups().policies().values().stream()

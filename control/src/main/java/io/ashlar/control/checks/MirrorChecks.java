@@ -6,10 +6,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Checks mirrors. */
-public final class MirrorChecks {
-    private MirrorChecks() {}
-
-    static void run(ClusterSurvey survey, Raised raised) {
+public record MirrorChecks(ClusterSurvey survey, Raised raised) {
+    void run() {
         for (Mirror mirror : survey.state().mirrors().all().values()) {
             String subject = "mirror/" + mirror.name();
             String start = "mirror " + mirror.name();

@@ -10,15 +10,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Checks each node's reachability, stalls, drain progress and clock. */
-final class NodeChecks {
+record NodeChecks(ClusterSurvey survey, Raised raised) {
     private static final long SKEW_MILLIS_MAX = 10_000;
 
-    private NodeChecks() {}
-
-    static void run(ClusterSurvey survey, Raised raised) {
+    void run() {
         for (Schemas.Node node : survey.nodes()) {
-            checkLiveness(survey, node, raised);
-            checkNvme(survey.state(), node, raised);
+            checkLiveness(node);
+            checkNvme(survey.state(), node);
             if (node.obstacle() != null) {
                 raised.add(
                         HealthCode.DRAIN_BLOCKED,
@@ -27,12 +25,12 @@ final class NodeChecks {
                         node.obstacle());
             }
         }
-        checkClocks(survey, raised);
-        checkJoins(survey, raised);
+        checkClocks();
+        checkJoins();
     }
 
     /** Finds nodes that hold the cluster's credentials without having registered. */
-    private static void checkJoins(ClusterSurvey survey, Raised raised) {
+    private void checkJoins() {
         for (NodeId node : survey.state().access().nodeKeys().keySet()) {
             if (!survey.state().nodes().containsKey(node)) {
                 raised.add(
@@ -45,7 +43,7 @@ final class NodeChecks {
         }
     }
 
-    private static void checkLiveness(ClusterSurvey survey, Schemas.Node node, Raised raised) {
+    private void checkLiveness(Schemas.Node node) {
         String subject = Subjects.node(node.id());
         String name = "node " + node.id();
         Schemas.Local answer = survey.answers().get(new NodeId(node.id()));
@@ -83,7 +81,7 @@ final class NodeChecks {
         return "check that the other nodes reach " + node.addresses().raft();
     }
 
-    private static void checkNvme(ControlState state, Schemas.Node node, Raised raised) {
+    private void checkNvme(ControlState state, Schemas.Node node) {
         if (node.addresses().nvme() != null
                 && ControllerRanges.of(state, new NodeId(node.id())).isEmpty()
                 && ControllerRanges.free(state).isEmpty()) {
@@ -100,7 +98,7 @@ final class NodeChecks {
      * Compares each clock with the median, so that a wrong local clock does not implicate the
      * others.
      */
-    private static void checkClocks(ClusterSurvey survey, Raised raised) {
+    private void checkClocks() {
         SortedMap<NodeId, Long> offsets = new TreeMap<>();
         survey.answers()
                 .forEach((node, answer) -> {

@@ -7,10 +7,8 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
 
 /** Reports held volumes, an unfinished recovery, and nodes that keep newer data. */
-final class RecoveryChecks {
-    private RecoveryChecks() {}
-
-    static void run(ClusterSurvey survey, Raised raised) {
+record RecoveryChecks(ClusterSurvey survey, Raised raised) {
+    void run() {
         ControlState state = survey.state();
         for (VolumeRecord volume : state.recovery().heldVolumes(state)) {
             raised.add(

@@ -9,17 +9,15 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
 
 /** Checks snapshot limits, and schedules that are late or skip volumes. */
-final class SnapshotChecks {
+record SnapshotChecks(ClusterSurvey survey, Raised raised) {
     private static final long LATE_MILLIS = 60_000;
     private static final String DELETE_SOME =
             "delete snapshots, or let the schedules keep fewer; 'ashlar snapshot list' lists them";
 
-    private SnapshotChecks() {}
-
-    static void run(ClusterSurvey survey, Raised raised) {
-        checkLimits(survey.state(), raised);
+    void run() {
+        checkLimits(survey.state());
         for (SnapshotSchedule schedule : survey.state().schedules().values()) {
-            checkImports(survey.state(), schedule, raised);
+            checkImports(survey.state(), schedule);
             long firstMissed = schedule.due(schedule.doneMillis()) + schedule.everySeconds() * 1000;
             if (survey.nowMillis() - firstMissed > LATE_MILLIS) {
                 raised.add(
@@ -32,7 +30,7 @@ final class SnapshotChecks {
         }
     }
 
-    private static void checkLimits(ControlState state, Raised raised) {
+    private void checkLimits(ControlState state) {
         int all = 0;
         for (VolumeRecord volume : state.volumes().values()) {
             int count = volume.layers().snapshots().size();
@@ -61,7 +59,7 @@ final class SnapshotChecks {
         }
     }
 
-    private static void checkImports(ControlState state, SnapshotSchedule schedule, Raised raised) {
+    private void checkImports(ControlState state, SnapshotSchedule schedule) {
         String newest = schedule.snapshotName(schedule.doneMillis());
         for (VolumeId id : schedule.volumes()) {
             VolumeRecord volume = state.volumes().get(id);

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Devices, and what scrubs have found on them. */
-final class StorageChecks {
+record StorageChecks(ClusterSurvey survey, Raised raised) {
     private static final String FREE_SPACE =
             "add disks or nodes, discard unused blocks on the hosts (fstrim), or delete snapshots"
                     + " or volumes; a deleted volume keeps its space until 'ashlar volume purge'";
@@ -18,24 +18,22 @@ final class StorageChecks {
     private static final String FREE_INDEX_SPACE =
             "delete other files there, or give some devices another disk in indexDirectories and restart the node";
 
-    private StorageChecks() {}
-
-    static void run(ClusterSurvey survey, Raised raised) {
+    void run() {
 
         for (Schemas.Local answer : survey.answers().values()) {
-            answer.devices().forEach(device -> checkDevice(survey, answer.node(), device, raised));
-            checkIndexDisks(answer, raised);
+            answer.devices().forEach(device -> checkDevice(answer.node(), device));
+            checkIndexDisks(answer);
             DiskChecks.check(answer.node(), answer.devices(), answer.wallMillis(), raised);
             Schemas.NodeScrub scrub = answer.scrub();
             if (scrub != null) {
 
-                checkConsistency(answer.node(), scrub, raised);
+                checkConsistency(answer.node(), scrub);
             }
         }
-        checkScrubs(survey, raised);
+        checkScrubs();
     }
 
-    private static void checkScrubs(ClusterSurvey survey, Raised raised) {
+    private void checkScrubs() {
         long overdue =
                 survey.state().jobs().scrubs().values().stream()
                         .filter(mark -> mark.isOverdue(survey.nowMillis()))
@@ -50,8 +48,7 @@ final class StorageChecks {
         }
     }
 
-    private static void checkDevice(
-            ClusterSurvey survey, int node, Schemas.Device device, Raised raised) {
+    private void checkDevice(int node, Schemas.Device device) {
         String subject = "device/" + device.id();
         String name = "node " + node + ": device " + device.id();
         if (device.failure() != null) {
@@ -100,7 +97,7 @@ final class StorageChecks {
                         .formatted(replace, node, indexDisk(device));
     }
 
-    private static void checkIndexDisks(Schemas.Local answer, Raised raised) {
+    private void checkIndexDisks(Schemas.Local answer) {
         List<String> disks =
                 answer.devices().stream()
                         .filter(device -> Boolean.TRUE.equals(device.indexNearlyFull()))
@@ -122,7 +119,7 @@ final class StorageChecks {
         return String.valueOf(Path.of(String.valueOf(device.indexDirectory())).getParent());
     }
 
-    private static void checkConsistency(int node, Schemas.NodeScrub scrub, Raised raised) {
+    private void checkConsistency(int node, Schemas.NodeScrub scrub) {
         if (scrub.inconsistent() > 0) {
             raised.add(
                     HealthCode.REPLICAS_INCONSISTENT,

@@ -4,10 +4,8 @@ import io.ashlar.control.checks.HealthChecks.Raised;
 import io.ashlar.metadata.cluster.Versions;
 
 /** An upgrade that has begun and is not finished. */
-final class UpgradeChecks {
-    private UpgradeChecks() {}
-
-    static void run(ClusterSurvey survey, Raised raised) {
+record UpgradeChecks(ClusterSurvey survey, Raised raised) {
+    void run() {
         Versions versions = survey.state().versions();
         if (versions.canFinalize(survey.state().nodes().keySet())) {
             raised.add(
