@@ -36,7 +36,7 @@ public final class MirrorFeatures {
                         control,
                         commands,
                         new PeerClients(control, () -> local.keys().get().keys(), connector),
-                        new PointReader(control, local.groups(), throttle),
+                        PointReader.of(control, local.groups(), throttle),
                         new ImportWrites(local.importWriter(), control.env().clock()),
                         throttle);
         pairing = new PairingOperations(control, keys, connector, security);

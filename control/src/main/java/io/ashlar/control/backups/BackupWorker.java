@@ -128,7 +128,8 @@ final class BackupWorker implements Runnable {
                                         repository,
                                         pacer,
                                         this::isReportDue,
-                                        context.env().wallClock())
+                                        context.env().wallClock(),
+                                        assignment.policy().status().verification())
                                 .run(series, Objects.requireNonNull(newest).manifest());
             }
         } catch (SeriesTakenException e) {

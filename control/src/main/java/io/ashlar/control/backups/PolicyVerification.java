@@ -26,30 +26,15 @@ import org.slf4j.LoggerFactory;
  * One attempt to verify a policy's series, and then its former series in the order of their ids.
  * The cursor is the id of a pack, or {@code SERIES/PACK} in a former series.
  */
-final class PolicyVerification {
+record PolicyVerification(
+        Assignment assignment,
+        Repository repository,
+        LongConsumer pacer,
+        BooleanSupplier isReportDue,
+        WallClock clock,
+        BackupStatus.Verification begun) {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyVerification.class);
     private static final Duration LISTING_PATIENCE = Duration.ofMinutes(5);
-
-    private final Assignment assignment;
-    private final Repository repository;
-    private final LongConsumer pacer;
-    private final BooleanSupplier isReportDue;
-    private final WallClock clock;
-    private final BackupStatus.Verification begun;
-
-    PolicyVerification(
-            Assignment assignment,
-            Repository repository,
-            LongConsumer pacer,
-            BooleanSupplier isReportDue,
-            WallClock clock) {
-        this.assignment = assignment;
-        this.repository = repository;
-        this.pacer = pacer;
-        this.isReportDue = isReportDue;
-        this.clock = clock;
-        this.begun = assignment.policy().status().verification();
-    }
 
     void run(Series series, Manifest newest) {
         boolean isInFormerSeries = begun.cursor().contains("/");

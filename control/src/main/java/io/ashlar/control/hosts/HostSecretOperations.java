@@ -22,18 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Requests about the CHAP secrets and NVMe keys of hosts. A host that has any of them cannot use a
  * protocol for which it has none, so a change with that effect needs {@code force}.
  */
-public final class HostSecretOperations {
-    private final ControlAccess control;
-    private final KeyOperations keys;
-    private final HostOperations hosts;
-    private final Lockouts lockouts;
-
-    public HostSecretOperations(ControlAccess control, KeyOperations keys, HostOperations hosts) {
-        this.control = control;
-        this.keys = keys;
-        this.hosts = hosts;
-        this.lockouts = new Lockouts(control);
-    }
+public record HostSecretOperations(
+        ControlAccess control, KeyOperations keys, HostOperations hosts) {
 
     public Schemas.Host setChap(String host, Schemas.HostChap request, boolean force) {
         String name = InitiatorName.parse(host);
@@ -49,6 +39,7 @@ public final class HostSecretOperations {
         ClusterKeys shared = keys.shared();
         refuseReversed(name, secrets, shared);
         SealedChap sealed = SealedChap.of(shared, name, secrets);
+        var lockouts = new Lockouts(control);
         if (lockouts.hasVolumesToLose(name)) {
             lockouts.checkSecrets(name, before -> before.with(sealed), force);
         }
@@ -71,7 +62,8 @@ public final class HostSecretOperations {
 
     public Schemas.Host removeChap(String host, boolean force) {
         String name = InitiatorName.parse(host);
-        lockouts.checkSecrets(name, before -> before.withClear(Optional.empty()), force);
+        new Lockouts(control)
+                .checkSecrets(name, before -> before.withClear(Optional.empty()), force);
         control.submit(new HostCommand.SetChap(name, Optional.empty()));
         return hosts.show(name);
     }
@@ -126,7 +118,7 @@ public final class HostSecretOperations {
         SealedNvmeKeys before =
                 control.current().hosts().getOrDefault(name, new HostRecord(name)).nvme();
         SealedNvmeKeys after = change.apply(before);
-        lockouts.checkSecrets(name, known -> known.with(after), force);
+        new Lockouts(control).checkSecrets(name, known -> known.with(after), force);
         control.submit(new HostCommand.SetNvmeKeys(name, before, after));
         return hosts.show(name);
     }

@@ -20,7 +20,13 @@ import java.util.UUID;
  * <p>The peer's report must have been requested after the local state was read, and a change must
  * be conditional on that state's revision.
  */
-final class MirrorPlanner {
+record MirrorPlanner(
+        ControlState state,
+        Mirror mirror,
+        PeerReport own,
+        PeerReport peer,
+        PeerDetails details,
+        TransferFailures failures) {
     sealed interface Step {}
 
     record Change(MirrorChange change) implements Step {}
@@ -36,25 +42,13 @@ final class MirrorPlanner {
         NO_SOURCE
     }
 
-    private final ControlState state;
-    private final Mirror mirror;
-    private final PeerReport own;
-    private final PeerReport peer;
-    private final PeerDetails details;
-    private final TransferFailures failures;
-
     MirrorPlanner(
             ControlState state,
             Mirror mirror,
             PeerReport peer,
             PeerDetails details,
             TransferFailures failures) {
-        this.state = state;
-        this.mirror = mirror;
-        this.own = PeerReports.of(state, mirror);
-        this.peer = peer;
-        this.details = details;
-        this.failures = failures;
+        this(state, mirror, PeerReports.of(state, mirror), peer, details, failures);
     }
 
     /**

@@ -25,9 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Reads this cluster's snapshots in windows, yielding to host I/O. Thread-safe. */
-public final class PointReader {
-    private final SnapshotContents contents;
-    private final TransferThrottle throttle;
+public record PointReader(SnapshotContents contents, TransferThrottle throttle) {
 
     /** One volume of one of this cluster's points, or a user's snapshot that is mirrored. */
     public record Local(VolumeId volume, SnapshotRecord snapshot) {
@@ -45,12 +43,11 @@ public final class PointReader {
         }
     }
 
-    public PointReader(ControlAccess control, BlockGroups groups, TransferThrottle throttle) {
+    public static PointReader of(
+            ControlAccess control, BlockGroups groups, TransferThrottle throttle) {
         // A pause after every 4 KiB read would starve the mirror, so whole windows are throttled.
-        this.contents =
-                new SnapshotContents(
-                        control, groups, new TransferThrottle(() -> false, control.env().clock()));
-        this.throttle = throttle;
+        var unthrottled = new TransferThrottle(() -> false, control.env().clock());
+        return new PointReader(new SnapshotContents(control, groups, unthrottled), throttle);
     }
 
     public Schemas.Extents extents(Local of, Optional<Local> base, long offset) {
