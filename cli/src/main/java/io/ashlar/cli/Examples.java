@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** The examples in each command's help and manual page. */
@@ -15,7 +16,7 @@ final class Examples {
 
     private Examples() {}
 
-    /** All example command lines, some with a comment. */
+    /** The example command lines of the resource, some with a comment. */
     static List<String> all() {
         try (InputStream in = Examples.class.getResourceAsStream(RESOURCE)) {
             if (in == null) {
@@ -32,8 +33,16 @@ final class Examples {
 
     /** Adds each command's examples to its help; a command group gets one from each subcommand. */
     static void addTo(CommandLine root) {
-        List<String> all = all();
+        List<String> all = Stream.concat(all().stream(), declared(root)).toList();
         root.getSubcommands().values().forEach(command -> add(command, all));
+    }
+
+    /** The examples that verbs declare as their footer. */
+    private static Stream<String> declared(CommandLine command) {
+        return Stream.concat(
+                Stream.of(command.getCommandSpec().usageMessage().footer())
+                        .filter(line -> line.startsWith("ashlar ")),
+                command.getSubcommands().values().stream().distinct().flatMap(Examples::declared));
     }
 
     private static void add(CommandLine command, List<String> all) {

@@ -229,6 +229,7 @@ public final class Main implements Runnable {
 
     @Command(
             name = "events",
+            footer = "ashlar events",
             description =
                     "Show when health conditions, such as a lost node or disk, began and ended.")
     void events(@Mixin Connection connection) {

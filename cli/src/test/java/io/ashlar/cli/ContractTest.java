@@ -193,7 +193,12 @@ class ContractTest {
     }
 
     static Stream<String> examples() {
-        return Examples.all().stream()
+        Stream<String> inHelp =
+                verbs(Main.commandLine()).values().stream()
+                        .flatMap(verb -> Stream.of(verb.getCommandSpec().usageMessage().footer()))
+                        .map(line -> line.strip().replace("%%", "%"));
+        return Stream.concat(Examples.all().stream(), inHelp)
+                .distinct()
                 // These act on this machine; SetupTest, PackageIT, SecureClusterIT, RecoveryIT and
                 // BackupIT
                 // run them.
