@@ -16,7 +16,7 @@ import tools.jackson.databind.node.StringNode;
 
 /**
  * The reference in docs/api.md is made from the contract. To write it anew: {@code mvn test -pl
- * node -am -Dtest=ApiReferenceTest -Dsurefire.failIfNoSpecifiedTests=false -Dashlar.write=true}.
+ * http -am -Dtest=ApiReferenceTest -Dsurefire.failIfNoSpecifiedTests=false -Dashlar.write=true}.
  */
 class ApiReferenceTest {
     private static final Path PAGE = Path.of("../docs/api.md");
