@@ -21,6 +21,14 @@ public sealed interface PgRequest {
 
     long accessEpoch();
 
+    /** A request that names a chunk. */
+    sealed interface OfChunk extends PgRequest { ChunkId chunk();
+
+      @Override default VolumeId volume() { return chunk().volume(); } }
+
+    /** A request that needs no owner, and so has no access epoch. */
+    sealed interface Unfenced extends PgRequest { @Override default long accessEpoch() { return 0; } }
+
     /**
      * Returns this request for the group that has its chunk at another striping. A request that
      * concerns a whole group is returned unchanged; its sender must check for a split afterwards.
@@ -87,12 +95,7 @@ public sealed interface PgRequest {
      */
     record Write(
             PgId pg, long accessEpoch, ChunkId chunk, int offset, Payload data, int[] checksums)
-            implements PgRequest {
-        @Override
-        public VolumeId volume() {
-            return chunk.volume();
-        }
-    }
+            implements OfChunk {}
 
     /**
      * Atomically ORs the data into one chunk. The primary locks the blocks meanwhile. The operation
@@ -104,12 +107,7 @@ public sealed interface PgRequest {
      */
     record OrWrite(
             PgId pg, long accessEpoch, ChunkId chunk, int offset, Payload data, int[] checksums)
-            implements PgRequest {
-        @Override
-        public VolumeId volume() {
-            return chunk.volume();
-        }
-    }
+            implements OfChunk {}
 
     /**
      * Reads inside one chunk.
@@ -118,12 +116,7 @@ public sealed interface PgRequest {
      * @param length 512 bytes to 1 MiB, a multiple of 512
      */
     record Read(PgId pg, long accessEpoch, ChunkId chunk, int offset, int length)
-            implements PgRequest {
-        @Override
-        public VolumeId volume() {
-            return chunk.volume();
-        }
-    }
+            implements OfChunk {}
 
     /**
      * Reads within one chunk of a snapshot. Snapshots are immutable, so this needs no owner.
@@ -132,17 +125,7 @@ public sealed interface PgRequest {
      * @param offset as in {@link Read}
      * @param length as in {@link Read}
      */
-    record ReadSnapshot(PgId pg, ChunkId chunk, int offset, int length) implements PgRequest {
-        @Override
-        public VolumeId volume() {
-            return chunk.volume();
-        }
-
-        @Override
-        public long accessEpoch() {
-            return 0;
-        }
-    }
+    record ReadSnapshot(PgId pg, ChunkId chunk, int offset, int length) implements OfChunk, Unfenced {}
 
     /**
      * Lists the blocks of a snapshot that are allocated, or that may differ from another snapshot.
@@ -157,17 +140,7 @@ public sealed interface PgRequest {
      *     another volume with the same placement; empty to list all allocated blocks
      */
     record ListChanges(PgId pg, ChunkId chunk, int count, Optional<ChunkId> since)
-            implements PgRequest {
-        @Override
-        public VolumeId volume() {
-            return chunk.volume();
-        }
-
-        @Override
-        public long accessEpoch() {
-            return 0;
-        }
-    }
+            implements OfChunk, Unfenced {}
 
     /**
      * Lists the blocks that only this snapshot references, which its deletion would free. The index
@@ -177,31 +150,16 @@ public sealed interface PgRequest {
      * @param chunk the first chunk, in the snapshot's newest layer; {@code count} is as in {@link
      *     ListChanges}
      */
-    record ListOwn(PgId pg, ChunkId chunk, int count) implements PgRequest {
-        @Override
-        public VolumeId volume() {
-            return chunk.volume();
-        }
-
-        @Override
-        public long accessEpoch() {
-            return 0;
-        }
-    }
+    record ListOwn(PgId pg, ChunkId chunk, int count) implements OfChunk, Unfenced {}
 
     /**
      * Done if the group has freed every block of the volume that no reader referenced at a log
      * index; otherwise Busy.
      */
-    record ConfirmReclaim(PgId pg, VolumeId volume, long index) implements PgRequest {
+    record ConfirmReclaim(PgId pg, VolumeId volume, long index) implements Unfenced {
         /** The format version that introduced it. */
         public static final int FORMAT = 2;
-
-        @Override
-        public long accessEpoch() {
-            return 0;
-        }
-    }
+}
 
     /**
      * Atomically writes one logical block if it has the expected contents. The primary locks the
@@ -224,22 +182,12 @@ public sealed interface PgRequest {
             int[] checksums,
             CompareMark mark,
             List<CompareMark.Command> answered)
-            implements PgRequest {
-        @Override
-        public VolumeId volume() {
-            return chunk.volume();
-        }
-    }
+            implements OfChunk {}
 
     /**
      * The host has received the reply to that command, so its later commands are not retries of it.
      */
-    record Settle(PgId pg, long accessEpoch, ChunkId chunk, CompareMark mark) implements PgRequest {
-        @Override
-        public VolumeId volume() {
-            return chunk.volume();
-        }
-    }
+    record Settle(PgId pg, long accessEpoch, ChunkId chunk, CompareMark mark) implements OfChunk {}
 
     /** Makes whole blocks read as zeros, and frees the space that no snapshot needs. */
     record Trim(PgId pg, long accessEpoch, BlockRange range) implements PgRequest {

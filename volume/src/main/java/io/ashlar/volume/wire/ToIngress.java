@@ -23,33 +23,38 @@ public sealed interface ToIngress extends PeerMessage {
      */
     long subject();
 
+    /** The reply to a part. */
+    sealed interface OfPart extends ToIngress { long part();
+
+      @Override default long subject() { return part(); } }
+
+    /** The reply to another request. */
+    sealed interface OfRequest extends ToIngress { long id();
+
+      @Override default long subject() { return id(); } }
+
+    /** A message about a volume, which answers nothing. */
+    sealed interface OfVolume extends ToIngress { VolumeId volume();
+
+      @Override default long subject() { return volume().value(); } }
+
     /** A part succeeded. Data and checksums are empty except for a read. */
     @Encoded(Values.class)
     record PartDone(long incarnation, long part, Payload data, int[] checksums)
-            implements ToIngress, PartDoneCodec {
+            implements OfPart, PartDoneCodec {
         public static final int TYPE = 0x0410;
 
         @Override
         public Flow flow() {
             return Flow.ofReply(data.length());
         }
-
-        @Override
-        public long subject() {
-            return part;
-        }
     }
 
     /** A part failed. */
     @Encoded(Values.class)
     record PartFailed(long incarnation, long part, IoError error)
-            implements ToIngress, PartFailedCodec {
+            implements OfPart, PartFailedCodec {
         public static final int TYPE = 0x0411;
-
-        @Override
-        public long subject() {
-            return part;
-        }
     }
 
     /**
@@ -67,13 +72,8 @@ public sealed interface ToIngress extends PeerMessage {
             long accessEpoch,
             boolean serving,
             long tick)
-            implements ToIngress, PartRefusedCodec {
+            implements OfPart, PartRefusedCodec {
         public static final int TYPE = 0x0412;
-
-        @Override
-        public long subject() {
-            return part;
-        }
     }
 
     /**
@@ -82,37 +82,22 @@ public sealed interface ToIngress extends PeerMessage {
      */
     @Encoded(Values.class)
     record ControlDone(long incarnation, long id, boolean done)
-            implements ToIngress, ControlDoneCodec {
+            implements OfRequest, ControlDoneCodec {
         public static final int TYPE = 0x0413;
-
-        @Override
-        public long subject() {
-            return id;
-        }
     }
 
     /** Requests a ping of the host on a connection, and carries a fresh ticket. */
     @Encoded(Values.class)
     record Ping(long incarnation, VolumeId volume, long connection, long tick)
-            implements ToIngress, PingCodec {
+            implements OfVolume, PingCodec {
         public static final int TYPE = 0x0414;
-
-        @Override
-        public long subject() {
-            return volume.value();
-        }
     }
 
     /** Announces that the sender is serving a volume. {@code tick} is a ticket that it accepts. */
     @Encoded(Values.class)
     record Serving(VolumeId volume, long accessEpoch, long tick)
-            implements ToIngress, ServingCodec {
+            implements OfVolume, ServingCodec {
         public static final int TYPE = 0x0415;
-
-        @Override
-        public long subject() {
-            return volume.value();
-        }
     }
 
     /**
@@ -132,13 +117,8 @@ public sealed interface ToIngress extends PeerMessage {
             long accessEpoch,
             long number,
             long tick)
-            implements ToIngress, VolumeResetCodec {
+            implements OfVolume, VolumeResetCodec {
         public static final int TYPE = 0x0416;
-
-        @Override
-        public long subject() {
-            return volume.value();
-        }
     }
 
     /** The owner's stream broke, so replies may have been lost. */
@@ -158,27 +138,17 @@ public sealed interface ToIngress extends PeerMessage {
      */
     @Encoded(Values.class)
     record PartMoved(long incarnation, long part, long accessEpoch)
-            implements ToIngress, PartMovedCodec {
+            implements OfPart, PartMovedCodec {
         public static final int TYPE = 0x0418;
-
-        @Override
-        public long subject() {
-            return part;
-        }
     }
 
     /** Answers a {@link ToOwner.Move}. */
     @Encoded(Values.class)
     record MoveAnswer(long incarnation, long id, MoveResult result)
-            implements ToIngress, MoveAnswerCodec {
+            implements OfRequest, MoveAnswerCodec {
         public static final int TYPE = 0x0419;
 
         static final int DETAIL_BYTES_MAX = 2_000;
-
-        @Override
-        public long subject() {
-            return id;
-        }
     }
 
     /**
@@ -194,31 +164,21 @@ public sealed interface ToIngress extends PeerMessage {
             VolumeId volume,
             long accessEpoch,
             @Max(BarrierAnswer.PROBLEM_BYTES_MAX) String problem)
-            implements ToIngress, BarrierAnswerCodec {
+            implements OfRequest, BarrierAnswerCodec {
         public static final int TYPE = 0x041A;
 
         static final int PROBLEM_BYTES_MAX = 2_000;
-
-        @Override
-        public long subject() {
-            return id;
-        }
     }
 
     /** Answers a {@link ToOwner.Count}. */
     @Encoded(Values.class)
     record Counted(long incarnation, long id, VolumeTotals totals)
-            implements ToIngress, CountedCodec {
+            implements OfRequest, CountedCodec {
         public static final int TYPE = 0x041B;
 
         @Override
         public Flow flow() {
             return Flow.PROBES;
-        }
-
-        @Override
-        public long subject() {
-            return id;
         }
     }
 }
