@@ -22,12 +22,22 @@ public sealed interface PgRequest {
     long accessEpoch();
 
     /** A request that names a chunk. */
-    sealed interface OfChunk extends PgRequest { ChunkId chunk();
+    sealed interface OfChunk extends PgRequest {
+        ChunkId chunk();
 
-      @Override default VolumeId volume() { return chunk().volume(); } }
+        @Override
+        default VolumeId volume() {
+            return chunk().volume();
+        }
+    }
 
     /** A request that needs no owner, and so has no access epoch. */
-    sealed interface Unfenced extends PgRequest { @Override default long accessEpoch() { return 0; } }
+    sealed interface Unfenced extends PgRequest {
+        @Override
+        default long accessEpoch() {
+            return 0;
+        }
+    }
 
     /**
      * Returns this request for the group that has its chunk at another striping. A request that
@@ -125,7 +135,8 @@ public sealed interface PgRequest {
      * @param offset as in {@link Read}
      * @param length as in {@link Read}
      */
-    record ReadSnapshot(PgId pg, ChunkId chunk, int offset, int length) implements OfChunk, Unfenced {}
+    record ReadSnapshot(PgId pg, ChunkId chunk, int offset, int length)
+            implements OfChunk, Unfenced {}
 
     /**
      * Lists the blocks of a snapshot that are allocated, or that may differ from another snapshot.
@@ -159,7 +170,7 @@ public sealed interface PgRequest {
     record ConfirmReclaim(PgId pg, VolumeId volume, long index) implements Unfenced {
         /** The format version that introduced it. */
         public static final int FORMAT = 2;
-}
+    }
 
     /**
      * Atomically writes one logical block if it has the expected contents. The primary locks the

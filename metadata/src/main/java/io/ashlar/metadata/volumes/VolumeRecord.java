@@ -76,6 +76,10 @@ public record VolumeRecord(
         return new ChunkId(id, layer(), index);
     }
 
+    public int chunkBlocks() {
+        return chunkBytes / Sizes.BLOCK_BYTES;
+    }
+
     public long chunkCount() {
         return (bytes + chunkBytes - 1) / chunkBytes;
     }

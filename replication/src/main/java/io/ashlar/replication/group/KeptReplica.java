@@ -28,12 +28,12 @@ final class KeptReplica {
     private long committedSeen;
     private long committedSeenNanos;
 
-    KeptReplica(GroupContext group, PgRules rules, Replica replica) {
+    KeptReplica(GroupContext group, PgRules rules) {
         this.group = group;
         this.rules = rules;
-        this.replica = replica;
-        this.loaded = replica.newest();
-        this.committedSeen = replica.committed();
+        this.replica = group.replica();
+        this.loaded = group.replica().newest();
+        this.committedSeen = group.replica().committed();
     }
 
     /** Whether the replica must be neither overwritten nor deleted. */

@@ -136,15 +136,21 @@ public final class PlacementGroup {
         this.proposals = new Proposals(id, environment, shard, replica, this::settleProposals);
         this.context =
                 new GroupContext(
-                        id, environment, shard, proposals, view, this::leave, this::markActive);
-        this.follower =
-                new Follower(context, environment, shard, replica, this::epoch, this::mayAnswer);
-        this.membership = new Membership(context, environment);
-        this.location = new ReplicaLocation(context, environment, placement, device, replica);
-        this.removal = new ReplicaRemoval(context, environment, shard, replica, follower, location);
+                        id,
+                        environment,
+                        shard,
+                        replica,
+                        proposals,
+                        view,
+                        this::leave,
+                        this::markActive);
+        this.follower = new Follower(context, this::epoch, this::mayAnswer);
+        this.membership = new Membership(context);
+        this.location = new ReplicaLocation(context, placement, device);
+        this.removal = new ReplicaRemoval(context, follower, location);
         this.resignation = new Resignation(id, environment, replica);
-        this.localReads = new LocalReads(context, environment, replica, follower);
-        this.kept = new KeptReplica(context, environment.rules(), replica);
+        this.localReads = new LocalReads(context, follower);
+        this.kept = new KeptReplica(context, environment.rules());
         this.scrubRecord =
                 new ScrubRecord(
                         id,
@@ -404,7 +410,7 @@ public final class PlacementGroup {
                 id,
                 next.epoch(),
                 next.members().keySet());
-        primary = new Primary(context, environment, shard, replica, scrubRecord, next);
+        primary = new Primary(context, scrubRecord, next);
         primary.start(formerSinceNanos);
     }
 

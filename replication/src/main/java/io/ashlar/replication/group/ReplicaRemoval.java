@@ -37,21 +37,16 @@ final class ReplicaRemoval {
     private boolean isAwaitingReadIndex;
     private long requestedNanos;
 
-    ReplicaRemoval(
-            GroupContext group,
-            GroupEnvironment environment,
-            Shard shard,
-            Replica replica,
-            Follower follower,
-            ReplicaLocation location) {
+    ReplicaRemoval(GroupContext group, Follower follower, ReplicaLocation location) {
         this.location = location;
         this.pg = group.id();
         this.group = group;
-        this.environment = environment;
-        this.shard = shard;
-        this.replica = replica;
+        this.environment = group.environment();
+        this.shard = group.shard();
+        this.replica = group.replica();
         this.follower = follower;
-        this.requestedNanos = environment.clock().nanos() - environment.settings().joinNanos();
+        this.requestedNanos =
+                group.environment().clock().nanos() - group.environment().settings().joinNanos();
     }
 
     /** Records that the group may write to the device again. */

@@ -24,19 +24,34 @@ public sealed interface ToIngress extends PeerMessage {
     long subject();
 
     /** The reply to a part. */
-    sealed interface OfPart extends ToIngress { long part();
+    sealed interface OfPart extends ToIngress {
+        long part();
 
-      @Override default long subject() { return part(); } }
+        @Override
+        default long subject() {
+            return part();
+        }
+    }
 
     /** The reply to another request. */
-    sealed interface OfRequest extends ToIngress { long id();
+    sealed interface OfRequest extends ToIngress {
+        long id();
 
-      @Override default long subject() { return id(); } }
+        @Override
+        default long subject() {
+            return id();
+        }
+    }
 
     /** A message about a volume, which answers nothing. */
-    sealed interface OfVolume extends ToIngress { VolumeId volume();
+    sealed interface OfVolume extends ToIngress {
+        VolumeId volume();
 
-      @Override default long subject() { return volume().value(); } }
+        @Override
+        default long subject() {
+            return volume().value();
+        }
+    }
 
     /** A part succeeded. Data and checksums are empty except for a read. */
     @Encoded(Values.class)
@@ -95,8 +110,7 @@ public sealed interface ToIngress extends PeerMessage {
 
     /** Announces that the sender is serving a volume. {@code tick} is a ticket that it accepts. */
     @Encoded(Values.class)
-    record Serving(VolumeId volume, long accessEpoch, long tick)
-            implements OfVolume, ServingCodec {
+    record Serving(VolumeId volume, long accessEpoch, long tick) implements OfVolume, ServingCodec {
         public static final int TYPE = 0x0415;
     }
 

@@ -58,18 +58,12 @@ public final class BaseBlocks {
      */
     private int storingBlocks;
 
-    public BaseBlocks(
-            PrimaryTerm primary,
-            GroupContext group,
-            GroupEnvironment environment,
-            Replica replica,
-            RangeLock gate,
-            StripeMaps maps) {
+    public BaseBlocks(PrimaryTerm primary, GroupContext group, RangeLock gate, StripeMaps maps) {
         this.maps = maps;
         this.primary = primary;
         this.group = group;
-        this.environment = environment;
-        this.replica = replica;
+        this.environment = group.environment();
+        this.replica = group.replica();
         this.gate = gate;
     }
 

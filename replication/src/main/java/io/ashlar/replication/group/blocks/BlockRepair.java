@@ -74,17 +74,12 @@ public final class BlockRepair {
     private final List<BlockRange> requestedRepairs = new ArrayList<>();
     private long nextFetchId = 1;
 
-    public BlockRepair(
-            PrimaryTerm primary,
-            GroupContext group,
-            GroupEnvironment environment,
-            Replica replica,
-            RangeLock gate) {
+    public BlockRepair(PrimaryTerm primary, GroupContext group, RangeLock gate) {
         this.primary = primary;
         this.group = group;
-        this.environment = environment;
-        this.replica = replica;
-        this.gate = environment.rules().has(Rule.REPAIR_ENTRY) ? gate : new RangeLock();
+        this.environment = group.environment();
+        this.replica = group.replica();
+        this.gate = group.environment().rules().has(Rule.REPAIR_ENTRY) ? gate : new RangeLock();
         this.suspects = new Suspects(group);
     }
 

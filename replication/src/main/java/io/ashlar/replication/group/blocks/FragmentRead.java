@@ -75,7 +75,6 @@ public final class FragmentRead {
 
     private FragmentRead(
             GroupContext group,
-            GroupEnvironment environment,
             ChunkId chunk,
             Stripe stripe,
             int wanted,
@@ -84,8 +83,8 @@ public final class FragmentRead {
             boolean isForHost,
             Consumer<Result> done) {
         this.group = group;
-        this.environment = environment;
-        this.services = environment.coding();
+        this.environment = group.environment();
+        this.services = group.environment().coding();
         this.chunk = chunk;
         this.stripe = stripe;
         this.wanted = wanted;
@@ -103,7 +102,6 @@ public final class FragmentRead {
             Consumer<Result> done) {
         new FragmentRead(
                         group,
-                        environment,
                         chunk,
                         piece.stripe(),
                         piece.fragment(),
@@ -122,16 +120,7 @@ public final class FragmentRead {
             Stripe stripe,
             int fragment,
             Consumer<Result> done) {
-        new FragmentRead(
-                        group,
-                        environment,
-                        chunk,
-                        stripe,
-                        fragment,
-                        0,
-                        stripe.fragmentBlocks(),
-                        false,
-                        done)
+        new FragmentRead(group, chunk, stripe, fragment, 0, stripe.fragmentBlocks(), false, done)
                 .start();
     }
 
@@ -239,15 +228,7 @@ public final class FragmentRead {
         }
         isOver = true;
         cancelHedge();
-        new StripeRows(
-                        group,
-                        environment,
-                        chunk,
-                        stripe,
-                        first,
-                        count,
-                        timeoutNanos() / 2,
-                        this::onRows)
+        new StripeRows(group, chunk, stripe, first, count, timeoutNanos() / 2, this::onRows)
                 .read(silent);
     }
 

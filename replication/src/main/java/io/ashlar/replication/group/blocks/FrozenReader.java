@@ -34,16 +34,11 @@ public final class FrozenReader {
     private final StripeMaps maps;
 
     public FrozenReader(
-            PrimaryTerm primary,
-            GroupContext group,
-            GroupEnvironment environment,
-            Replica replica,
-            BlockRepair repair,
-            StripeMaps maps) {
+            PrimaryTerm primary, GroupContext group, BlockRepair repair, StripeMaps maps) {
         this.primary = primary;
         this.group = group;
-        this.environment = environment;
-        this.replica = replica;
+        this.environment = group.environment();
+        this.replica = group.replica();
         this.repair = repair;
         this.maps = maps;
     }

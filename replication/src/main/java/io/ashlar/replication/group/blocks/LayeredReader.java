@@ -46,7 +46,6 @@ public final class LayeredReader {
     public LayeredReader(
             PgRules rules,
             GroupContext group,
-            Replica replica,
             BlockRepair repair,
             BaseBlocks bases,
             StripeMaps maps,
@@ -56,7 +55,7 @@ public final class LayeredReader {
         this.rules = rules;
 
         this.group = group;
-        this.replica = replica;
+        this.replica = group.replica();
         this.repair = repair;
         this.bases = bases;
     }

@@ -69,17 +69,11 @@ public final class StripeMaps {
     private long mapEntries;
     private Listener listener = (_, _, _) -> {};
 
-    public StripeMaps(
-            PrimaryTerm primary,
-            GroupContext group,
-            GroupEnvironment environment,
-            Replica replica,
-            RangeLock gate,
-            BlockRepair repair) {
+    public StripeMaps(PrimaryTerm primary, GroupContext group, RangeLock gate, BlockRepair repair) {
         this.primary = primary;
         this.group = group;
-        this.environment = environment;
-        this.replica = replica;
+        this.environment = group.environment();
+        this.replica = group.replica();
         this.gate = gate;
         this.repair = repair;
     }
@@ -297,7 +291,6 @@ public final class StripeMaps {
         }
         fragments.forEach(fragment ->
                 environment
-                        .coding()
                         .fragments()
                         .delete(
                                 fragment.device(),

@@ -60,7 +60,6 @@ public final class StripeRows {
      */
     public StripeRows(
             GroupContext group,
-            GroupEnvironment environment,
             ChunkId chunk,
             Stripe stripe,
             int first,
@@ -68,13 +67,13 @@ public final class StripeRows {
             long timeoutNanos,
             Consumer<Result> done) {
         this.group = group;
-        this.environment = environment;
+        this.environment = group.environment();
         this.chunk = chunk;
         this.stripe = stripe;
         this.first = first;
         this.count = count;
         this.done = done;
-        deadlineNanos = environment.clock().nanos() + timeoutNanos;
+        deadlineNanos = group.environment().clock().nanos() + timeoutNanos;
     }
 
     /**
@@ -85,7 +84,7 @@ public final class StripeRows {
             intact.add(new TreeMap<>());
             damaged.add(new BitSet());
         }
-        FragmentClient client = environment.coding().fragments();
+        FragmentClient client = environment.fragments();
         outstanding++;
         for (int index = 0; index < stripe.code().width(); index++) {
             DeviceId device = stripe.fragments().get(index).device();
@@ -103,7 +102,6 @@ public final class StripeRows {
         Fragment fragment = stripe.fragments().get(index);
         var range = new BlockRange(chunk.in(fragment.number()), from, length);
         environment
-                .coding()
                 .fragments()
                 .ask(
                         fragment.device(),

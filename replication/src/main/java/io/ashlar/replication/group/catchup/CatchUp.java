@@ -89,23 +89,16 @@ public final class CatchUp {
     private final SortedMap<NodeId, Learner> learners = new TreeMap<>();
     private final CopyCharges charges;
 
-    public CatchUp(
-            PrimaryTerm primary,
-            GroupContext group,
-            GroupEnvironment environment,
-            Replica replica,
-            Shard shard,
-            RangeLock gate,
-            BlockRepair repair) {
+    public CatchUp(PrimaryTerm primary, GroupContext group, RangeLock gate, BlockRepair repair) {
         this.pg = group.id();
         this.primary = primary;
         this.group = group;
-        this.environment = environment;
-        this.replica = replica;
-        this.shard = shard;
-        this.gate = environment.rules().has(Rule.COPY_IN_ORDER) ? gate : new RangeLock();
+        this.environment = group.environment();
+        this.replica = group.replica();
+        this.shard = group.shard();
+        this.gate = group.environment().rules().has(Rule.COPY_IN_ORDER) ? gate : new RangeLock();
         this.repair = repair;
-        this.charges = new CopyCharges(environment, group, primary);
+        this.charges = new CopyCharges(group, primary);
     }
 
     public int count() {

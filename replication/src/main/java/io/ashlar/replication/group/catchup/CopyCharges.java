@@ -23,8 +23,8 @@ final class CopyCharges {
     /** Learners, including former ones, that may have copies in flight. */
     private final Set<Learner> charged = new LinkedHashSet<>();
 
-    CopyCharges(GroupEnvironment environment, GroupContext group, PrimaryTerm primary) {
-        this.environment = environment;
+    CopyCharges(GroupContext group, PrimaryTerm primary) {
+        this.environment = group.environment();
         this.group = group;
         this.primary = primary;
     }

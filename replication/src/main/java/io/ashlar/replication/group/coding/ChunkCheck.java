@@ -3,7 +3,6 @@ package io.ashlar.replication.group.coding;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.LayerSpan;
-import io.ashlar.common.Sizes;
 import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.GroupDamage.Kind;
 import io.ashlar.metadata.cluster.GroupDamage.MapLoss;
@@ -115,9 +114,7 @@ final class ChunkCheck {
                 unlock.accept(0);
                 return;
             }
-            var replicas =
-                    new ReplicaInspection(
-                            term, repair, chunk, volume.chunkBytes() / Sizes.BLOCK_BYTES);
+            var replicas = new ReplicaInspection(term, repair, chunk, volume.chunkBlocks());
             Runnable then =
                     () -> {
                         var damage = new ChunkDamage();
@@ -187,7 +184,7 @@ final class ChunkCheck {
                                 lostMap.isFinal(),
                                 true);
                     } else {
-                        long blocks = volume.chunkBytes() / Sizes.BLOCK_BYTES;
+                        long blocks = volume.chunkBlocks();
                         var whole =
                                 new GroupDamage.Range(
                                         Kind.UNAVAILABLE,
@@ -259,7 +256,7 @@ final class ChunkCheck {
             boolean isConclusive,
             boolean conforms,
             boolean hasRemnants) {
-        int blocks = volume.chunkBytes() / Sizes.BLOCK_BYTES;
+        int blocks = volume.chunkBlocks();
         VolumeRecord present = Objects.requireNonNullElse(term.group.resident(id.volume()), volume);
         Function<Collection<List<LayerSpan>>, Map<Long, BitSet>> unseenBy =
                 readers -> LayerGarbage.of(id.volume(), id.index(), blocks, chunk.all(), readers);
@@ -309,8 +306,7 @@ final class ChunkCheck {
                             search.describe(
                                     chunk.map(),
                                     found -> {
-                                        FragmentClient client =
-                                                term.environment.coding().fragments();
+                                        FragmentClient client = term.environment.fragments();
                                         StripeMap map =
                                                 Successors.relink(
                                                         chunk.map(),
@@ -333,8 +329,7 @@ final class ChunkCheck {
                                                         .fragments()
                                                         .containsAll(map.fragments())
                                                 || !StripeMapCodec.fits(
-                                                        map,
-                                                        volume.chunkBytes() / Sizes.BLOCK_BYTES)) {
+                                                        map, volume.chunkBlocks())) {
                                             unlock.accept(0);
                                             return;
                                         }

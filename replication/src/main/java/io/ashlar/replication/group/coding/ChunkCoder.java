@@ -124,7 +124,7 @@ final class ChunkCoder {
     }
 
     private int chunkBlocks() {
-        return volume.chunkBytes() / Sizes.BLOCK_BYTES;
+        return volume.chunkBlocks();
     }
 
     // ---- collecting blocks

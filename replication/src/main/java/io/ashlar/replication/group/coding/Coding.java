@@ -13,8 +13,6 @@ import io.ashlar.replication.group.blocks.StripeCheck;
 import io.ashlar.replication.group.blocks.StripeMaps;
 import io.ashlar.replication.group.maintenance.MaintenanceTask;
 import io.ashlar.replication.group.replica.GroupContext;
-import io.ashlar.replication.group.replica.Replica;
-import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.wire.FragmentMessage;
 import java.util.BitSet;
 import java.util.function.BiConsumer;
@@ -35,13 +33,11 @@ public final class Coding implements MaintenanceTask, StripeCheck.Checker {
     public Coding(
             PrimaryTerm primary,
             GroupContext group,
-            GroupEnvironment environment,
-            Replica replica,
             RangeLock gate,
             BlockRepair repair,
             StripeMaps maps,
             ChangedChunks changes) {
-        term = new CodingTerm(primary, group, environment, replica, maps, repair.suspects());
+        term = new CodingTerm(primary, group, maps, repair.suspects());
         encoding = new Encoding(term, gate, repair, changes);
         damage = new DamageWatch(term, repair, encoding);
         inventory = new InventoryCheck(term, damage);

@@ -49,18 +49,12 @@ final class CodingTerm {
     private final List<CodingServices.Work> turns = new ArrayList<>();
     private long fragments;
 
-    CodingTerm(
-            PrimaryTerm primary,
-            GroupContext group,
-            GroupEnvironment environment,
-            Replica replica,
-            StripeMaps maps,
-            Suspects suspects) {
+    CodingTerm(PrimaryTerm primary, GroupContext group, StripeMaps maps, Suspects suspects) {
         this.suspects = suspects;
         this.primary = primary;
         this.group = group;
-        this.environment = environment;
-        this.replica = replica;
+        this.environment = group.environment();
+        this.replica = group.replica();
         this.maps = maps;
     }
 
@@ -180,7 +174,6 @@ final class CodingTerm {
     void readRows(ChunkId id, Stripe stripe, Consumer<StripeRows.Result> done) {
         new StripeRows(
                         group,
-                        environment,
                         id,
                         stripe,
                         0,

@@ -2,7 +2,6 @@ package io.ashlar.replication.group.coding;
 
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
-import io.ashlar.common.Sizes;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.GroupDamage.Kind;
@@ -110,7 +109,7 @@ final class DamageWatch {
 
     private List<Range> inheritedIn(ChunkId chunk) {
         VolumeRecord volume = term.group.resident(chunk.volume());
-        long blocks = volume == null ? 0 : volume.chunkBytes() / Sizes.BLOCK_BYTES;
+        long blocks = volume == null ? 0 : volume.chunkBlocks();
         List<Range> inside = new ArrayList<>();
         for (Range range : inherited.ranges()) {
             long first = Math.max(range.first(), chunk.index() * blocks);
@@ -271,7 +270,7 @@ final class DamageWatch {
         BitSet lost = lostBlocks(id, formerRanges(id));
         VolumeRecord volume = term.group.resident(id.volume());
         if (entry == null && inherited.isPartial() && volume != null) {
-            lost.set(0, volume.chunkBytes() / Sizes.BLOCK_BYTES);
+            lost.set(0, volume.chunkBlocks());
         }
         return new ChunkCheck.Former(
                 lost,
@@ -363,7 +362,7 @@ final class DamageWatch {
         BitSet lost = new BitSet();
         for (Range range : ranges) {
             if (volume != null && range.kind() == Kind.LOST) {
-                long start = id.index() * (volume.chunkBytes() / Sizes.BLOCK_BYTES);
+                long start = id.index() * (volume.chunkBlocks());
                 lost.set((int) (range.first() - start), (int) (range.end() - start));
             }
         }

@@ -106,7 +106,7 @@ final class Encoding {
                 || term.environment.copies().catchUps() > 0) {
             return false;
         }
-        FragmentClient client = term.environment.coding().fragments();
+        FragmentClient client = term.environment.fragments();
         return coding.layout().targets().stream()
                         .filter(target -> target.isOpen() && client.isUp(target.device()))
                         .map(Target::domain)

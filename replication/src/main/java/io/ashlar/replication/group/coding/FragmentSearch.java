@@ -49,7 +49,7 @@ final class FragmentSearch {
     void list(Collection<DeviceId> devices, Runnable done) {
         begin(done);
         for (DeviceId device : new TreeSet<>(devices)) {
-            if (term.environment.coding().fragments().isUp(device)) {
+            if (term.environment.fragments().isUp(device)) {
                 ask(
                         device,
                         id ->
@@ -151,7 +151,6 @@ final class FragmentSearch {
             Consumer<Optional<Blocks>> answer) {
         outstanding++;
         term.environment
-                .coding()
                 .fragments()
                 .ask(
                         device,

@@ -64,7 +64,7 @@ final class FragmentWrites {
 
     /** Otherwise the device would refuse the fragment, after it has crossed the network. */
     private boolean mayHaveRoom(DeviceId device, int blocks) {
-        NodeRecord node = term.environment.coding().fragments().nodeOf(device);
+        NodeRecord node = term.environment.fragments().nodeOf(device);
         return node == null
                 || freedBlocks.getOrDefault(device, 0) >= blocks
                 || !term.environment.rules().has(Rule.HEADROOM)
@@ -85,7 +85,7 @@ final class FragmentWrites {
             List<Target> candidates,
             Set<String> domains,
             Consumer<@Nullable Fragment> done) {
-        FragmentClient client = term.environment.coding().fragments();
+        FragmentClient client = term.environment.fragments();
         List<Target> usable =
                 candidates.stream()
                         .filter(each ->

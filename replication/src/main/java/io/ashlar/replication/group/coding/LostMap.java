@@ -3,7 +3,6 @@ package io.ashlar.replication.group.coding;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.LayerSpan;
-import io.ashlar.common.Sizes;
 import io.ashlar.metadata.cluster.FragmentRedundancy;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -55,7 +54,7 @@ final class LostMap {
         this.volume = volume;
         this.firstUnencoded = firstUnencoded;
         this.lostBefore = lostBefore;
-        chunkBlocks = volume.chunkBytes() / Sizes.BLOCK_BYTES;
+        chunkBlocks = volume.chunkBlocks();
         replicated = new TreeMap<>(chunk.replicated().above());
         replicated.put(ChunkId.FIRST_LAYER, ofFirstLayer);
     }
@@ -92,7 +91,6 @@ final class LostMap {
                                                     .anyMatch(device ->
                                                             !search.hasAnswered(device)
                                                                     && term.environment
-                                                                                    .coding()
                                                                                     .fragments()
                                                                                     .nodeOf(device)
                                                                             != null);

@@ -152,7 +152,7 @@ final class StripeRepair {
     }
 
     private boolean isGone(Fragment fragment) {
-        return term.environment.coding().fragments().nodeOf(fragment.device()) == null;
+        return term.environment.fragments().nodeOf(fragment.device()) == null;
     }
 
     private static int count(Stripe stripe, Predicate<Fragment> test) {
@@ -170,7 +170,7 @@ final class StripeRepair {
             return;
         }
         Stripe stripe = stripes.get(index);
-        FragmentClient client = term.environment.coding().fragments();
+        FragmentClient client = term.environment.fragments();
         List<Fragment> asked =
                 stripe.fragments().stream()
                         .filter(fragment -> client.isUp(fragment.device()))
@@ -282,10 +282,7 @@ final class StripeRepair {
                 candidates(stripe, fragment).stream()
                         .filter(target ->
                                 !domains.contains(target.domain())
-                                        && term.environment
-                                                .coding()
-                                                .fragments()
-                                                .isUp(target.device()))
+                                        && term.environment.fragments().isUp(target.device()))
                         .toList();
         if (candidates.isEmpty() || stripe.isTombstone() || !term.mayRepair(chunk.id())) {
             next.run();
@@ -424,7 +421,7 @@ final class StripeRepair {
         boolean isLost = isGone(stripe.fragments().get(fragment));
         for (int i = 0; i < stripe.code().width(); i++) {
             DeviceId device = stripe.fragments().get(i).device();
-            NodeRecord listing = term.environment.coding().fragments().nodeOf(device);
+            NodeRecord listing = term.environment.fragments().nodeOf(device);
             NodeId holder = writes.coding.holders().get(device);
             NodeRecord node =
                     listing != null || isLost || holder == null

@@ -99,7 +99,6 @@ final class UnusedFragments {
         Runnable send =
                 () -> {
                     term.environment
-                            .coding()
                             .fragments()
                             .delete(offer.device(), term.group.fragmentHome(), unused);
                     done.accept(unused.size());

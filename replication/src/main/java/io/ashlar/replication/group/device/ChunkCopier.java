@@ -79,14 +79,13 @@ final class ChunkCopier {
      */
     ChunkCopier(
             GroupContext group,
-            GroupEnvironment environment,
             ChunkDevice source,
             Mirror mirror,
             BooleanSupplier mayStore,
             Runnable onCopied) {
         this.mayStore = mayStore;
         this.group = group;
-        this.environment = environment;
+        this.environment = group.environment();
         this.source = source;
         this.mirror = mirror;
         this.onCopied = onCopied;

@@ -36,18 +36,13 @@ public final class ReplicaLocation {
     private boolean isDropping;
     private long nextDropNanos;
 
-    public ReplicaLocation(
-            GroupContext group,
-            GroupEnvironment environment,
-            DevicePlacement placement,
-            ReplicaDevice device,
-            Replica replica) {
+    public ReplicaLocation(GroupContext group, DevicePlacement placement, ReplicaDevice device) {
         this.group = group;
-        this.environment = environment;
+        this.environment = group.environment();
         this.placement = placement;
         this.device = device;
-        this.replica = replica;
-        this.nextDropNanos = environment.clock().nanos();
+        this.replica = group.replica();
+        this.nextDropNanos = group.environment().clock().nanos();
     }
 
     /** Starts a move if the group's state allows it. {@code done} is called exactly once. */
@@ -67,7 +62,7 @@ public final class ReplicaLocation {
         } else if (!isSettled() || !isQuiet() || device.hasFormerReads() || !prepare(target)) {
             done.accept(new MoveOutcome.NotMoved("an earlier move or deletion is not complete"));
         } else {
-            move = new ReplicaMove(group, environment, device, target, config.epoch(), done);
+            move = new ReplicaMove(group, device, target, config.epoch(), done);
             move.start(replica);
         }
     }

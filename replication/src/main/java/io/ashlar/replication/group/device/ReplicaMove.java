@@ -61,21 +61,19 @@ final class ReplicaMove implements Mirror.Listener {
      */
     ReplicaMove(
             GroupContext group,
-            GroupEnvironment environment,
             ReplicaDevice device,
             ChunkDevice target,
             long epoch,
             Consumer<MoveOutcome> done) {
         this.group = group;
-        this.environment = environment;
+        this.environment = group.environment();
         this.device = device;
         this.target = target;
         this.epoch = epoch;
         this.done = done;
-        this.mirror = device.mirrorTo(target, environment.rules().has(Rule.MOVE_MIRRORED), this);
-        this.copier =
-                new ChunkCopier(
-                        group, environment, device, mirror, this::checkSpace, this::onCopied);
+        this.mirror =
+                device.mirrorTo(target, group.environment().rules().has(Rule.MOVE_MIRRORED), this);
+        this.copier = new ChunkCopier(group, device, mirror, this::checkSpace, this::onCopied);
     }
 
     /** Until the copy is complete, the target is marked like a learner that may lack any block. */

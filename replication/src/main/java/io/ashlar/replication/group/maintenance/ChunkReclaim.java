@@ -106,8 +106,6 @@ final class ChunkReclaim {
     ChunkReclaim(
             PrimaryTerm primary,
             GroupContext group,
-            GroupEnvironment environment,
-            Replica replica,
             RangeLock gate,
             BlockRepair repair,
             StripeMaps maps,
@@ -116,8 +114,8 @@ final class ChunkReclaim {
         this.later = later;
         this.primary = primary;
         this.group = group;
-        this.environment = environment;
-        this.replica = replica;
+        this.environment = group.environment();
+        this.replica = group.replica();
         this.gate = gate;
         this.repair = repair;
     }
@@ -192,7 +190,7 @@ final class ChunkReclaim {
         if (volume == null || volume.pool() != group.id().pool()) {
             return plan; // Sweep frees these
         }
-        int blocks = volume.chunkBytes() / Sizes.BLOCK_BYTES;
+        int blocks = volume.chunkBlocks();
         VolumeReaders readers =
                 environment.rules().has(Rule.RECLAIM_UNSEEN)
                         ? group.readersOf(volume)

@@ -39,13 +39,12 @@ final class ChunkWalk {
      */
     ChunkWalk(
             GroupContext group,
-            Replica replica,
             VolumeId volume,
             BooleanSupplier isWanted,
             Visit visit,
             Runnable end) {
         this.group = group;
-        this.replica = replica;
+        this.replica = group.replica();
         this.volume = volume;
         this.isWanted = isWanted;
         this.visit = visit;

@@ -54,14 +54,13 @@ final class FillPass {
     FillPass(
             PrimaryTerm primary,
             GroupContext group,
-            GroupEnvironment environment,
             BaseBlocks bases,
             long job,
             VolumeRecord volume,
             ExternalBase base) {
         this.primary = primary;
         this.group = group;
-        this.environment = environment;
+        this.environment = group.environment();
         this.bases = bases;
         this.job = job;
         this.volume = volume;

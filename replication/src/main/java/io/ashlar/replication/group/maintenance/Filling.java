@@ -8,7 +8,6 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.group.blocks.BaseBlocks;
 import io.ashlar.replication.group.blocks.PrimaryTerm;
 import io.ashlar.replication.group.replica.GroupContext;
-import io.ashlar.replication.group.shared.GroupEnvironment;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -19,20 +18,14 @@ import java.util.TreeMap;
 public final class Filling implements MaintenanceTask {
     private final PrimaryTerm primary;
     private final GroupContext group;
-    private final GroupEnvironment environment;
     private final BaseBlocks bases;
 
     /** By job. */
     private final Map<Long, FillPass> passes = new TreeMap<>();
 
-    public Filling(
-            PrimaryTerm primary,
-            GroupContext group,
-            GroupEnvironment environment,
-            BaseBlocks bases) {
+    public Filling(PrimaryTerm primary, GroupContext group, BaseBlocks bases) {
         this.primary = primary;
         this.group = group;
-        this.environment = environment;
         this.bases = bases;
     }
 
@@ -69,14 +62,7 @@ public final class Filling implements MaintenanceTask {
                             job.id(),
                             pass != null
                                     ? pass
-                                    : new FillPass(
-                                                    primary,
-                                                    group,
-                                                    environment,
-                                                    bases,
-                                                    job.id(),
-                                                    volume,
-                                                    base)
+                                    : new FillPass(primary, group, bases, job.id(), volume, base)
                                             .start());
                 }
             }

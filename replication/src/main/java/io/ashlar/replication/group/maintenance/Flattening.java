@@ -19,7 +19,6 @@ import io.ashlar.replication.group.blocks.PrimaryTerm;
 import io.ashlar.replication.group.blocks.RangeLock;
 import io.ashlar.replication.group.blocks.StripeMaps;
 import io.ashlar.replication.group.replica.GroupContext;
-import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import java.util.ArrayDeque;
 import java.util.BitSet;
@@ -45,7 +44,6 @@ public final class Flattening implements MaintenanceTask {
     private final PrimaryTerm primary;
     private final GroupContext group;
     private final GroupEnvironment environment;
-    private final Replica replica;
     private final RangeLock gate;
     private final LayeredReader seen;
     private final StripeMaps maps;
@@ -64,16 +62,13 @@ public final class Flattening implements MaintenanceTask {
     public Flattening(
             PrimaryTerm primary,
             GroupContext group,
-            GroupEnvironment environment,
-            Replica replica,
             RangeLock gate,
             LayeredReader seen,
             StripeMaps maps) {
         this.maps = maps;
         this.primary = primary;
         this.group = group;
-        this.environment = environment;
-        this.replica = replica;
+        this.environment = group.environment();
         this.gate = gate;
         this.seen = seen;
     }
@@ -133,13 +128,7 @@ public final class Flattening implements MaintenanceTask {
         if (began != null && next == null) {
             finish(began.id());
         } else if (next != null) {
-            new ChunkWalk(
-                            group,
-                            replica,
-                            next,
-                            () -> record() != null,
-                            this::visit,
-                            this::nextVolume)
+            new ChunkWalk(group, next, () -> record() != null, this::visit, this::nextVolume)
                     .begin();
         }
     }
@@ -192,7 +181,7 @@ public final class Flattening implements MaintenanceTask {
         own.above().subMap(layers.since(), true, layers.newest(), true).values().forEach(has::or);
         Deque<BlockRange> lacking = new ArrayDeque<>();
         ChunkId chunk = new ChunkId(record.id(), layers.newest(), index);
-        int blocks = record.chunkBytes() / Sizes.BLOCK_BYTES;
+        int blocks = record.chunkBlocks();
         for (int from = has.nextClearBit(0); from < blocks; ) {
             int next = has.nextSetBit(from);
             int end = Math.min(next < 0 ? blocks : next, from + PIECE);

@@ -59,20 +59,14 @@ public final class IncomingVolume implements MaintenanceTask {
     /** The earliest time to retry after a failed pass. */
     private long retryNanos;
 
-    public IncomingVolume(
-            PrimaryTerm primary,
-            GroupContext group,
-            GroupEnvironment environment,
-            Replica replica,
-            RangeLock gate,
-            Sweep sweep) {
+    public IncomingVolume(PrimaryTerm primary, GroupContext group, RangeLock gate, Sweep sweep) {
         this.primary = primary;
         this.group = group;
-        this.environment = environment;
-        this.replica = replica;
+        this.environment = group.environment();
+        this.replica = group.replica();
         this.gate = gate;
         this.sweep = sweep;
-        this.retryNanos = environment.clock().nanos();
+        this.retryNanos = group.environment().clock().nanos();
     }
 
     /** Starts a pass if a job has a layer for this group to copy. */

@@ -86,20 +86,17 @@ public final class Reclaim implements MaintenanceTask {
     public Reclaim(
             PrimaryTerm primary,
             GroupContext group,
-            GroupEnvironment environment,
-            Replica replica,
             RangeLock gate,
             BlockRepair repair,
             StripeMaps maps) {
         this.primary = primary;
         this.group = group;
-        this.environment = environment;
-        this.replica = replica;
+        this.environment = group.environment();
+        this.replica = group.replica();
         this.seenIndex = group.viewIndex();
         this.changes = new ChangedChunks(group.view(), group.groupCount());
         this.written = new WrittenChunks(group.groupCount());
-        this.chunks =
-                new ChunkReclaim(primary, group, environment, replica, gate, repair, maps, written);
+        this.chunks = new ChunkReclaim(primary, group, gate, repair, maps, written);
         repair.suspects()
                 .reclaimBy(id -> {
                     request(id.volume(), Long.MAX_VALUE).indexes.add(id.index());
@@ -289,7 +286,6 @@ public final class Reclaim implements MaintenanceTask {
         }
         new ChunkWalk(
                         group,
-                        replica,
                         id,
                         primary::isServing, // the next term starts over
                         (index, then) -> visit(id, index, then),

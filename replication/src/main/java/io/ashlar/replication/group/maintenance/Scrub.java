@@ -127,9 +127,6 @@ public final class Scrub implements MaintenanceTask {
     public Scrub(
             PrimaryTerm primary,
             GroupContext group,
-            GroupEnvironment environment,
-            Replica replica,
-            Shard shard,
             RangeLock gate,
             BlockRepair repair,
             ScrubRecord record,
@@ -137,18 +134,18 @@ public final class Scrub implements MaintenanceTask {
         this.stripes = stripes;
         this.primary = primary;
         this.group = group;
-        this.environment = environment;
-        this.replica = replica;
-        this.shard = shard;
+        this.environment = group.environment();
+        this.replica = group.replica();
+        this.shard = group.shard();
         this.gate = gate;
         this.repair = repair;
-        this.budget = environment.scrub();
+        this.budget = group.environment().scrub();
         this.settings = budget.settings();
         this.record = record;
-        this.self = environment.self().node();
+        this.self = group.environment().self().node();
         stripes.onCleared(record::forgetUnrecoverable);
         budget.historyOf(group.id())
-                .ifPresent(history -> record.adopt(history, environment.clock().nanos()));
+                .ifPresent(history -> record.adopt(history, group.environment().clock().nanos()));
     }
 
     public ScrubStatus status(long nowNanos) {

@@ -49,10 +49,10 @@ public final class SpanJoining implements MaintenanceTask {
 
     private final Map<VolumeId, Round> rounds = new TreeMap<>();
 
-    public SpanJoining(PrimaryTerm primary, GroupContext group, GroupEnvironment environment) {
+    public SpanJoining(PrimaryTerm primary, GroupContext group) {
         this.primary = primary;
         this.group = group;
-        this.environment = environment;
+        this.environment = group.environment();
     }
 
     @Override

@@ -54,17 +54,12 @@ public final class Sweep implements MaintenanceTask {
     private boolean isAllDue;
     private boolean isRunning;
 
-    public Sweep(
-            PrimaryTerm primary,
-            GroupContext group,
-            Replica replica,
-            RangeLock gate,
-            StripeMaps maps) {
+    public Sweep(PrimaryTerm primary, GroupContext group, RangeLock gate, StripeMaps maps) {
         this.maps = maps;
         this.pg = group.id();
         this.primary = primary;
         this.group = group;
-        this.replica = replica;
+        this.replica = group.replica();
         this.gate = gate;
     }
 

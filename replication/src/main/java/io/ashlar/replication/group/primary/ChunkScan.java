@@ -2,7 +2,6 @@ package io.ashlar.replication.group.primary;
 
 import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -59,16 +58,14 @@ final class ChunkScan {
      */
     ChunkScan(
             GroupContext group,
-            GroupEnvironment environment,
-            Replica replica,
             StripeMaps maps,
             VolumeRecord volume,
             Set<VolumeId> volumes,
             @Nullable NavigableSet<Long> candidates,
             ChunkFunction function) {
         this.group = group;
-        this.environment = environment;
-        this.replica = replica;
+        this.environment = group.environment();
+        this.replica = group.replica();
         this.maps = maps;
         this.volume = volume;
         this.volumes = volumes;
@@ -159,8 +156,7 @@ final class ChunkScan {
             long index, Deque<VolumeId> left, Map<VolumeId, ChunkLayers> found, Runnable then) {
         VolumeId next = left.poll();
         if (next == null) {
-            ChunkChanges answer =
-                    function.of(index, volume.chunkBytes() / Sizes.BLOCK_BYTES, found);
+            ChunkChanges answer = function.of(index, volume.chunkBlocks(), found);
             if (!answer.isEmpty()) {
                 results.add(answer);
             }
@@ -176,7 +172,7 @@ final class ChunkScan {
                         // The stripe map is lost, so report all blocks as allocated. A copy then
                         // fails with a read error instead of omitting data.
                         BitSet all = new BitSet();
-                        all.set(0, volume.chunkBytes() / Sizes.BLOCK_BYTES);
+                        all.set(0, volume.chunkBlocks());
                         results.add(new ChunkChanges(index, all, new BitSet()));
                         then.run();
                         return;

@@ -22,9 +22,9 @@ final class HungMembers {
     private final GroupContext group;
     private final GroupEnvironment environment;
 
-    HungMembers(GroupContext group, GroupEnvironment environment) {
+    HungMembers(GroupContext group) {
         this.group = group;
-        this.environment = environment;
+        this.environment = group.environment();
     }
 
     /** Returns the hung secondaries, if the working members are at least the pool's minimum. */

@@ -62,9 +62,9 @@ final class Members {
 
     private List<NodeId> nodes = List.of();
 
-    Members(GroupContext group, GroupEnvironment environment) {
+    Members(GroupContext group) {
         this.group = group;
-        this.environment = environment;
+        this.environment = group.environment();
     }
 
     /**

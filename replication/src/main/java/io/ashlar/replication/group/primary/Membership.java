@@ -29,10 +29,10 @@ public final class Membership {
     private final GroupEnvironment environment;
     private final HungMembers hungMembers;
 
-    public Membership(GroupContext group, GroupEnvironment environment) {
+    public Membership(GroupContext group) {
         this.group = group;
-        this.environment = environment;
-        this.hungMembers = new HungMembers(group, environment);
+        this.environment = group.environment();
+        this.hungMembers = new HungMembers(group);
     }
 
     /**

@@ -6,7 +6,6 @@ import io.ashlar.common.BlockRange;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.Shard;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.cluster.PgConfig;
@@ -104,58 +103,39 @@ public final class Primary implements PrimaryTerm {
     private State state = State.AWAIT_PROMISES;
     private boolean closed;
 
-    public Primary(
-            GroupContext group,
-            GroupEnvironment environment,
-            Shard shard,
-            Replica replica,
-            ScrubRecord scrubRecord,
-            PgConfig config) {
+    public Primary(GroupContext group, ScrubRecord scrubRecord, PgConfig config) {
         this.pg = group.id();
         this.group = group;
-        this.environment = environment;
-        this.replica = replica;
+        this.environment = group.environment();
+        this.replica = group.replica();
         this.config = config;
         this.primaryEpoch = config.primaryEpoch();
 
-        this.times = new RequestTimes(pg, environment, replica);
-        this.members = new Members(group, environment);
-        this.log = new Replicator(this, group, environment, replica, members);
-        this.requests = new Requests(this, group, environment, replica);
+        this.times = new RequestTimes(pg, group.environment(), group.replica());
+        this.members = new Members(group);
+        this.log = new Replicator(this, group, members);
+        this.requests = new Requests(this, group);
         RangeLock gate = requests.gate();
         BlockRepair repair = requests.repair();
-        this.catchUps = new CatchUp(this, group, environment, replica, shard, gate, repair);
+        this.catchUps = new CatchUp(this, group, gate, repair);
         StripeMaps maps = requests.maps();
-        this.reclaim = new Reclaim(this, group, environment, replica, gate, repair, maps);
-        this.coding =
-                new Coding(
-                        this, group, environment, replica, gate, repair, maps, reclaim.changes());
+        this.reclaim = new Reclaim(this, group, gate, repair, maps);
+        this.coding = new Coding(this, group, gate, repair, maps, reclaim.changes());
 
-        this.scrub =
-                new Scrub(
-                        this,
-                        group,
-                        environment,
-                        replica,
-                        shard,
-                        gate,
-                        repair,
-                        scrubRecord,
-                        coding);
-        Sweep sweep = new Sweep(this, group, replica, gate, maps);
+        this.scrub = new Scrub(this, group, gate, repair, scrubRecord, coding);
+        Sweep sweep = new Sweep(this, group, gate, maps);
         this.maintenance =
                 List.of(
                         sweep,
                         scrub,
                         reclaim,
-                        new SpanJoining(this, group, environment),
-                        new Flattening(
-                                this, group, environment, replica, gate, requests.seen(), maps),
-                        new Filling(this, group, environment, requests.bases()),
-                        new IncomingVolume(this, group, environment, replica, gate, sweep),
+                        new SpanJoining(this, group),
+                        new Flattening(this, group, gate, requests.seen(), maps),
+                        new Filling(this, group, requests.bases()),
+                        new IncomingVolume(this, group, gate, sweep),
                         coding);
-        this.readLeases = new ReadLeases(this, group, environment);
-        this.reconciliation = new Reconciliation(this, group, replica, environment.reconciles());
+        this.readLeases = new ReadLeases(this, group);
+        this.reconciliation = new Reconciliation(this, group, group.environment().reconciles());
 
         updateMembers();
     }

@@ -60,10 +60,10 @@ public final class ReadLeases {
     /** Every lease was granted in a view with at least this index. */
     private long recalledIndex;
 
-    ReadLeases(Primary primary, GroupContext group, GroupEnvironment environment) {
+    ReadLeases(Primary primary, GroupContext group) {
         this.primary = primary;
         this.group = group;
-        this.environment = environment;
+        this.environment = group.environment();
     }
 
     /**

@@ -34,19 +34,13 @@ final class ReadRequests {
     private final LayeredReader seen;
     private final BlockRepair repair;
 
-    ReadRequests(
-            Primary primary,
-            Requests requests,
-            OpenRequests open,
-            GroupContext group,
-            GroupEnvironment environment,
-            Replica replica) {
+    ReadRequests(Primary primary, Requests requests, OpenRequests open, GroupContext group) {
         this.primary = primary;
         this.requests = requests;
         this.open = open;
         this.group = group;
-        this.environment = environment;
-        this.replica = replica;
+        this.environment = group.environment();
+        this.replica = group.replica();
         this.seen = requests.seen();
         this.repair = requests.repair();
     }

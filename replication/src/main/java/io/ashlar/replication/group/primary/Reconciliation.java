@@ -45,10 +45,10 @@ final class Reconciliation {
     /** At most one piece waits for the budget, so groups take turns. */
     private @Nullable Piece waiting;
 
-    Reconciliation(Primary primary, GroupContext group, Replica replica, ReconcileBudget budget) {
+    Reconciliation(Primary primary, GroupContext group, ReconcileBudget budget) {
         this.primary = primary;
         this.group = group;
-        this.replica = replica;
+        this.replica = group.replica();
         this.budget = budget;
     }
 

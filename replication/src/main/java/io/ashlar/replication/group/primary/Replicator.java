@@ -110,20 +110,15 @@ final class Replicator {
     private long appendedNanos;
     private long tickedNanos;
 
-    Replicator(
-            Primary primary,
-            GroupContext group,
-            GroupEnvironment environment,
-            Replica replica,
-            Members members) {
+    Replicator(Primary primary, GroupContext group, Members members) {
         this.pg = group.id();
         this.primary = primary;
         this.group = group;
-        this.environment = environment;
-        this.replica = replica;
+        this.environment = group.environment();
+        this.replica = group.replica();
         this.members = members;
         this.times = primary.times();
-        this.appendedNanos = environment.clock().nanos();
+        this.appendedNanos = group.environment().clock().nanos();
     }
 
     /** Recovers the compare marks of earlier terms. */

@@ -4,7 +4,6 @@ import io.ashlar.chunkstore.BlockCipher;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
-import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgReply;
@@ -77,21 +76,21 @@ public final class Requests {
     private final ArrayDeque<CommitWait> commitWaits = new ArrayDeque<>();
     private boolean closed;
 
-    Requests(Primary primary, GroupContext group, GroupEnvironment environment, Replica replica) {
+    Requests(Primary primary, GroupContext group) {
         this.pg = group.id();
         this.primary = primary;
         this.group = group;
-        this.environment = environment;
-        this.replica = replica;
-        this.repair = new BlockRepair(primary, group, environment, replica, gate);
-        this.maps = new StripeMaps(primary, group, environment, replica, gate, repair);
-        this.frozen = new FrozenReader(primary, group, environment, replica, repair, maps);
-        this.bases = new BaseBlocks(primary, group, environment, replica, gate, maps);
+        this.environment = group.environment();
+        this.replica = group.replica();
+        this.repair = new BlockRepair(primary, group, gate);
+        this.maps = new StripeMaps(primary, group, gate, repair);
+        this.frozen = new FrozenReader(primary, group, repair, maps);
+        this.bases = new BaseBlocks(primary, group, gate, maps);
         this.seen =
-                new LayeredReader(environment.rules(), group, replica, repair, bases, maps, frozen);
-        this.writes = new WriteRequests(primary, this, open, environment);
-        this.reads = new ReadRequests(primary, this, open, group, environment, replica);
-        this.snapshots = new SnapshotRequests(primary, this, group, environment, replica);
+                new LayeredReader(group.environment().rules(), group, repair, bases, maps, frozen);
+        this.writes = new WriteRequests(primary, this, open, group.environment());
+        this.reads = new ReadRequests(primary, this, open, group);
+        this.snapshots = new SnapshotRequests(primary, this, group);
     }
 
     StripeMaps maps() {
@@ -335,8 +334,7 @@ public final class Requests {
             awaitView(request);
         } else if (chunk.layer() < volume.layer()) {
             finish(request, FROZEN);
-        } else if (range.end() > volume.chunkBytes() / Sizes.BLOCK_BYTES
-                || !group.holds(volume, chunk.index())) {
+        } else if (range.end() > volume.chunkBlocks() || !group.holds(volume, chunk.index())) {
             finish(request, new PgReply.Refused(range + " is not in " + pg));
         } else {
             return true;

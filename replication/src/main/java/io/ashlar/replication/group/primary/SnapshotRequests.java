@@ -17,7 +17,6 @@ import io.ashlar.replication.group.blocks.ChangedChunks;
 import io.ashlar.replication.group.blocks.LayerDiff;
 import io.ashlar.replication.group.blocks.LayerGarbage;
 import io.ashlar.replication.group.replica.GroupContext;
-import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
@@ -36,20 +35,13 @@ final class SnapshotRequests {
     private final Requests requests;
     private final GroupContext group;
     private final GroupEnvironment environment;
-    private final Replica replica;
 
-    SnapshotRequests(
-            Primary primary,
-            Requests requests,
-            GroupContext group,
-            GroupEnvironment environment,
-            Replica replica) {
+    SnapshotRequests(Primary primary, Requests requests, GroupContext group) {
         this.pg = group.id();
         this.primary = primary;
         this.requests = requests;
         this.group = group;
-        this.environment = environment;
-        this.replica = replica;
+        this.environment = group.environment();
     }
 
     /**
@@ -140,8 +132,6 @@ final class SnapshotRequests {
                 list.count(),
                 new ChunkScan(
                         group,
-                        environment,
-                        replica,
                         requests.maps(),
                         volume,
                         volumes,
@@ -182,8 +172,6 @@ final class SnapshotRequests {
                 list.count(),
                 new ChunkScan(
                         group,
-                        environment,
-                        replica,
                         requests.maps(),
                         volume,
                         Set.of(id),

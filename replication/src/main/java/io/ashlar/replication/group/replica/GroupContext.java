@@ -43,6 +43,7 @@ public final class GroupContext {
     private final PgId id;
     private final GroupEnvironment environment;
     private final Shard shard;
+    private final Replica replica;
     private final Proposals proposals;
     private final Consumer<String> onLeave;
     private final Runnable onActivity;
@@ -63,6 +64,7 @@ public final class GroupContext {
             PgId id,
             GroupEnvironment environment,
             Shard shard,
+            Replica replica,
             Proposals proposals,
             ControlState view,
             Consumer<String> onLeave,
@@ -70,6 +72,7 @@ public final class GroupContext {
         this.id = id;
         this.environment = environment;
         this.shard = shard;
+        this.replica = replica;
         this.proposals = proposals;
         this.view = view;
         this.pool = view.pools().get(id.pool());
@@ -85,6 +88,14 @@ public final class GroupContext {
 
     public Shard shard() {
         return shard;
+    }
+
+    public GroupEnvironment environment() {
+        return environment;
+    }
+
+    public Replica replica() {
+        return replica;
     }
 
     /** The pool's number of groups when this group was opened; 0 if the pool was deleted. */

@@ -129,18 +129,12 @@ public final class Follower {
      * @param promised the highest epoch that this process has promised
      * @param answers whether to serve block requests from a primary of the given epoch
      */
-    public Follower(
-            GroupContext group,
-            GroupEnvironment environment,
-            Shard shard,
-            Replica replica,
-            LongSupplier promised,
-            LongPredicate answers) {
+    public Follower(GroupContext group, LongSupplier promised, LongPredicate answers) {
         this.pg = group.id();
         this.group = group;
-        this.environment = environment;
-        this.shard = shard;
-        this.replica = replica;
+        this.environment = group.environment();
+        this.shard = group.shard();
+        this.replica = group.replica();
         this.promised = promised;
         this.answers = answers;
     }

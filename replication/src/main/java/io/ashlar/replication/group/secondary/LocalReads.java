@@ -157,14 +157,13 @@ public final class LocalReads {
     /** Leases requested before this time have been recalled. */
     private long recalledNanos;
 
-    public LocalReads(
-            GroupContext group, GroupEnvironment environment, Replica replica, Follower follower) {
+    public LocalReads(GroupContext group, Follower follower) {
         this.group = group;
-        this.environment = environment;
-        this.replica = replica;
+        this.environment = group.environment();
+        this.replica = group.replica();
         this.follower = follower;
 
-        this.recalledNanos = environment.clock().nanos() - 1;
+        this.recalledNanos = group.environment().clock().nanos() - 1;
     }
 
     /** Whether a valid read lease is held. */
@@ -320,7 +319,7 @@ public final class LocalReads {
         return volume != null
                         && read.accessEpoch() >= volume.accessEpoch()
                         && read.chunk().layer() == volume.layer()
-                        && range.end() <= volume.chunkBytes() / Sizes.BLOCK_BYTES
+                        && range.end() <= volume.chunkBlocks()
                         && group.holds(volume, read.chunk().index())
                 ? environment.ciphers().of(volume)
                 : null;

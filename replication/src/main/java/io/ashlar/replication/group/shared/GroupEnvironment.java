@@ -151,4 +151,8 @@ public record GroupEnvironment(
         Slowness slow = slowness.get();
         return !slow.isEmpty() && slow.excludes(view, pg, node, device, leases::isLeaving);
     }
+
+    public FragmentClient fragments() {
+        return coding.fragments();
+    }
 }
