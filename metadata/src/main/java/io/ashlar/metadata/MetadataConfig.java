@@ -49,30 +49,6 @@ public record MetadataConfig(
         voters = List.copyOf(voters);
     }
 
-    /** For a cluster without TLS. */
-    public MetadataConfig(
-            NodeId node,
-            UUID clusterId,
-            Path directory,
-            String raftAddress,
-            List<Voter> voters,
-            boolean bootstrap,
-            UUID bootId,
-            Timing timing,
-            Consumer<String> halted) {
-        this(
-                node,
-                clusterId,
-                directory,
-                raftAddress,
-                voters,
-                bootstrap,
-                bootId,
-                timing,
-                halted,
-                Optional.empty());
-    }
-
     /**
      * Timeouts and thresholds.
      *

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -117,7 +118,8 @@ public final class LocalCluster implements AutoCloseable {
                 bootstrap,
                 BOOT,
                 timing,
-                halts::add);
+                halts::add,
+                Optional.empty());
     }
 
     MetadataServer start(int node, boolean bootstrap) {
@@ -143,7 +145,8 @@ public final class LocalCluster implements AutoCloseable {
                         false,
                         config.bootId(),
                         config.timing(),
-                        config.halted()));
+                        config.halted(),
+                        Optional.empty()));
     }
 
     void stop(int node) {
@@ -205,7 +208,8 @@ public final class LocalCluster implements AutoCloseable {
                         first.bootstrap(),
                         first.bootId(),
                         first.timing(),
-                        first.halted()));
+                        first.halted(),
+                        Optional.empty()));
         for (int node = 2; node <= 3; node++) {
             MetadataConfig other = cluster.config(node, true);
             Timing timing = other.timing();
@@ -224,7 +228,8 @@ public final class LocalCluster implements AutoCloseable {
                                     timing.commandTimeout(),
                                     timing.snapshotEntries(),
                                     timing.keepEntries()),
-                            other.halted()));
+                            other.halted(),
+                            Optional.empty()));
         }
         return cluster;
     }

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -288,7 +289,8 @@ class MetadataServerIT {
                             false,
                             joining.bootId(),
                             joining.timing(),
-                            joining.halted()));
+                            joining.halted(),
+                            Optional.empty()));
             List<Voter> again = new ArrayList<>(others);
             again.add(wipedVoter);
             // Whoever has another idea of the present voters changes nothing.
@@ -457,6 +459,7 @@ class MetadataServerIT {
                 config.bootstrap(),
                 config.bootId(),
                 config.timing(),
-                config.halted());
+                config.halted(),
+                Optional.empty());
     }
 }

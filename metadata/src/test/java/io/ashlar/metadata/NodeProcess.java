@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -63,7 +64,8 @@ final class NodeProcess {
                         reason -> {
                             say("halted " + reason);
                             Runtime.getRuntime().halt(3);
-                        });
+                        },
+                        Optional.empty());
         try {
             NodeProcess process =
                     new NodeProcess(MetadataServer.start(config), voters.getFirst(), clusterId);

@@ -56,7 +56,15 @@ class BackupSchedulerTest {
         if (!metadata.state().backups().repositories().containsKey(repository)) {
             metadata.apply(
                     new BackupCommand.SetBackupRepository(
-                            new BackupRepository(repository, "/nas", "", "", "", "", secrets),
+                            new BackupRepository(
+                                    repository,
+                                    "/nas",
+                                    "",
+                                    "",
+                                    "",
+                                    "",
+                                    secrets,
+                                    BackupRepository.Options.NONE),
                             Optional.empty()));
         }
         VolumeId volume = new VolumeId(metadata.state().nextVolumeId());

@@ -72,7 +72,14 @@ final class ModelCluster {
         ModelCluster cluster = new ModelCluster(site);
         var repository =
                 new BackupRepository(
-                        "nas", "/nas", "", "", "", "", new Sealed(new KeyId(1), Payload.EMPTY));
+                        "nas",
+                        "/nas",
+                        "",
+                        "",
+                        "",
+                        "",
+                        new Sealed(new KeyId(1), Payload.EMPTY),
+                        BackupRepository.Options.NONE);
         cluster.metadata.apply(new BackupCommand.SetBackupRepository(repository, Optional.empty()));
         cluster.metadata.apply(
                 new VolumeCommand.CreateVolume(

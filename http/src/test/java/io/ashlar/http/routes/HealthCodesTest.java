@@ -676,7 +676,15 @@ class HealthCodesTest extends ApiFixture {
         Sealed secrets = KEYS.keys().seal("", new byte[1]);
         metadata.apply(
                 new BackupCommand.SetBackupRepository(
-                        new BackupRepository("nas", "/nas", "", "", "", "", secrets),
+                        new BackupRepository(
+                                "nas",
+                                "/nas",
+                                "",
+                                "",
+                                "",
+                                "",
+                                secrets,
+                                BackupRepository.Options.NONE),
                         Optional.empty()));
         var settings =
                 new BackupPolicy.Settings("nas", 3600, 0, new BackupPolicy.Keep(1, 0, 0, 0), 0, 0);

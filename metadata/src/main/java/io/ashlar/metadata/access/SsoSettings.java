@@ -45,25 +45,6 @@ public record SsoSettings(
         scopes = List.copyOf(scopes);
     }
 
-    /** Creates settings with only the fields of format version 3. */
-    public SsoSettings(
-            String issuer,
-            String clientId,
-            String caCertificates,
-            String groupsClaim,
-            long sessionSeconds,
-            List<Grant> grants) {
-        this(
-                issuer,
-                clientId,
-                caCertificates,
-                groupsClaim,
-                sessionSeconds,
-                grants,
-                List.of(),
-                Optional.empty());
-    }
-
     public int formatVersion() {
         return scopes.isEmpty() && clientSecret.isEmpty() ? 3 : 4;
     }

@@ -37,18 +37,6 @@ public record BackupRepository(
         public static final Options NONE = new Options(false, false, false, 0, 0);
     }
 
-    /** Creates a repository with only the fields of format version 2. */
-    public BackupRepository(
-            String name,
-            String url,
-            String endpoint,
-            String region,
-            String accessKeyId,
-            String caCertificates,
-            Sealed secrets) {
-        this(name, url, endpoint, region, accessKeyId, caCertificates, secrets, Options.NONE);
-    }
-
     public int formatVersion() {
         return options.equals(Options.NONE) ? 2 : 3;
     }

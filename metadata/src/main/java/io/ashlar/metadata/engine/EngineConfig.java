@@ -38,30 +38,6 @@ public record EngineConfig(
         voters = List.copyOf(voters);
     }
 
-    /** For a cluster without TLS. */
-    public EngineConfig(
-            NodeId node,
-            String raftAddress,
-            UUID clusterId,
-            Path directory,
-            List<Voter> voters,
-            boolean bootstrap,
-            UUID bootId,
-            Timing timing,
-            Consumer<String> halted) {
-        this(
-                node,
-                raftAddress,
-                clusterId,
-                directory,
-                voters,
-                bootstrap,
-                bootId,
-                timing,
-                halted,
-                Optional.empty());
-    }
-
     /**
      * Timeouts and thresholds.
      *

@@ -73,17 +73,7 @@ public record JobRecord(
 
     /** A copy that starts the round for another layer, with these groups remaining. */
     public JobRecord withRound(JobKind newKind, GroupSet newLeft, long at) {
-        return new JobRecord(
-                id,
-                newKind,
-                state,
-                note,
-                total,
-                total + newLeft.size(),
-                newLeft,
-                started,
-                null,
-                at);
+        return advanced(total, total + newLeft.size(), note, newLeft, at).withKind(newKind);
     }
 
     /** An ended copy. */

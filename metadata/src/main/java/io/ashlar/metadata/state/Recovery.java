@@ -3,6 +3,7 @@ package io.ashlar.metadata.state;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.volumes.VolumeRecord;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  * @param held volumes that hosts do not see, with the reasons
  * @param former the recovery before it: a node may have been absent since before that one
  */
+@RecordBuilder
 public record Recovery(
         long generation,
         long stateMillis,
@@ -37,7 +39,8 @@ public record Recovery(
         SortedMap<PgId, Position> positions,
         boolean isOpen,
         SortedMap<VolumeId, Set<Hold>> held,
-        Optional<Recovery> former) {
+        Optional<Recovery> former)
+        implements RecoveryBuilder.With {
     /** How many recoveries are remembered. */
     public static final int HISTORY_MAX = 8;
 
@@ -140,11 +143,11 @@ public record Recovery(
     public Recovery releasing(Collection<VolumeId> volumes) {
         TreeMap<VolumeId, Set<Hold>> left = new TreeMap<>(held);
         volumes.forEach(left::remove);
-        return with(isOpen, left, former);
+        return withHeld(left);
     }
 
     public Recovery finished() {
-        return with(false, Collections.emptySortedMap(), former);
+        return with().isOpen(false).held(Collections.emptySortedMap()).build();
     }
 
     /** What the next recovery remembers of this one and those before it. */
@@ -156,23 +159,6 @@ public record Recovery(
         return count == 0 || generation == 0
                 ? Optional.empty()
                 : Optional.of(
-                        with(
-                                false,
-                                Collections.emptySortedMap(),
-                                former.flatMap(before -> before.newest(count - 1))));
-    }
-
-    private Recovery with(
-            boolean open, SortedMap<VolumeId, Set<Hold>> volumes, Optional<Recovery> before) {
-        return new Recovery(
-                generation,
-                stateMillis,
-                epoch,
-                unknownPoolsFrom,
-                unknownPoolsTo,
-                positions,
-                open,
-                volumes,
-                before);
+                        finished().withFormer(former.flatMap(before -> before.newest(count - 1))));
     }
 }

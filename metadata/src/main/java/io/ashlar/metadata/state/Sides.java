@@ -40,12 +40,11 @@ public record Sides(
                         .thenComparing(Loss::stopsOthers);
     }
 
-    /** The preferred side wins, unless less would stop with the other. */
-    public static Sides of(ControlState state) {
-        return of(state, Set.of());
-    }
-
-    /** The same, without the replicas of some nodes. */
+    /**
+     * The preferred side wins, unless less would stop with the other.
+     *
+     * @param absent the nodes whose replicas do not count
+     */
     public static Sides of(ControlState state, Set<NodeId> absent) {
         SortedSet<NodeId> witnesses =
                 ids(state.nodes().values().stream().filter(NodeRecord::isWitness));

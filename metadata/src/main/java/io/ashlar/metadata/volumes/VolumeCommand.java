@@ -9,6 +9,7 @@ import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.QosLimits;
 import io.ashlar.metadata.model.VolumePriority;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,7 @@ public sealed interface VolumeCommand extends Command {
      * @param isForEveryHost whether every host sees it under the lowest free LUN instead
      * @param key encrypts its data, and that of its clones; sealed with a cluster key
      */
+    @RecordBuilder
     record CreateVolume(
             String name,
             String pool,
@@ -40,7 +42,7 @@ public sealed interface VolumeCommand extends Command {
             Optional<Sealed> key,
             Durability durability,
             SortedMap<String, String> labels)
-            implements VolumeCommand {
+            implements VolumeCommand, VolumeCommandCreateVolumeBuilder.With {
         /** A volume without encryption and labels, of sync durability. */
         public CreateVolume(
                 String name,
@@ -67,44 +69,23 @@ public sealed interface VolumeCommand extends Command {
         }
 
         public CreateVolume named(String other) {
-            return with(other, isForEveryHost, key, durability, labels);
+            return withName(other);
         }
 
         public CreateVolume forEveryHost(boolean isSo) {
-            return with(name, isSo, key, durability, labels);
+            return withIsForEveryHost(isSo);
         }
 
         public CreateVolume encrypted(Sealed with) {
-            return with(name, isForEveryHost, Optional.of(with), durability, labels);
+            return withKey(Optional.of(with));
         }
 
         public CreateVolume with(Durability other) {
-            return with(name, isForEveryHost, key, other, labels);
+            return withDurability(other);
         }
 
         public CreateVolume labeled(SortedMap<String, String> others) {
-            return with(name, isForEveryHost, key, durability, others);
-        }
-
-        private CreateVolume with(
-                String name,
-                boolean isForEveryHost,
-                Optional<Sealed> key,
-                Durability durability,
-                SortedMap<String, String> labels) {
-            return new CreateVolume(
-                    name,
-                    pool,
-                    bytes,
-                    chunkBytes,
-                    logicalBlockBytes,
-                    base,
-                    owner,
-                    anyHostLun,
-                    isForEveryHost,
-                    key,
-                    durability,
-                    labels);
+            return withLabels(others);
         }
 
         @Override

@@ -182,7 +182,8 @@ class BackupMembershipTest {
                                         "",
                                         "",
                                         "",
-                                        BackupSamples.REPOSITORY.secrets()),
+                                        BackupSamples.REPOSITORY.secrets(),
+                                        BackupRepository.Options.NONE),
                                 Optional.empty()),
                         new BackupCommand.CreateWithBase(
                                 cluster.volume("v", -1),

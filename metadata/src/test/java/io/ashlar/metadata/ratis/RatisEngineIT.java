@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -175,7 +176,8 @@ class RatisEngineIT {
                 new UUID(1, 1),
                 new EngineConfig.Timing(
                         Duration.ofMillis(300), Duration.ofMillis(600), SNAPSHOT_ENTRIES, 100),
-                halts::add);
+                halts::add,
+                Optional.empty());
     }
 
     private static void awaitLeader(RatisEngine engine) {

@@ -8,6 +8,7 @@ import io.ashlar.metadata.engine.Voter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -30,7 +31,8 @@ class RatisPropertiesTest {
                         true,
                         new UUID(1, 1),
                         EngineConfig.Timing.DEFAULT,
-                        why -> {});
+                        why -> {},
+                        Optional.empty());
         try (RaftDirectory node = new RaftDirectory(config)) {
             RaftProperties properties = RatisProperties.of(config, node);
             assertThat(RaftServerConfigKeys.storageDir(properties))

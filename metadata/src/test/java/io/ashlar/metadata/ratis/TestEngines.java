@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -55,7 +56,8 @@ final class TestEngines implements AutoCloseable {
                         isFirstVoter,
                         new UUID(1, 1),
                         timing,
-                        halts::add);
+                        halts::add,
+                        Optional.empty());
         return RatisEngine.start(config, new RatisEngineIT.TextMachine());
     }
 

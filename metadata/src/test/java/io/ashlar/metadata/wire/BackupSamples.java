@@ -33,7 +33,8 @@ public final class BackupSamples {
                     "eu",
                     "id",
                     "pem",
-                    new Sealed(new KeyId(3), Payload.of(new byte[] {1, 2, 3})));
+                    new Sealed(new KeyId(3), Payload.of(new byte[] {1, 2, 3})),
+                    BackupRepository.Options.NONE);
     public static final ExternalBase BASE =
             new ExternalBase.OfBackup("offsite", SERIES, 5, "db", 4096);
 

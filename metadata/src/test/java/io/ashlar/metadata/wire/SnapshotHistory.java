@@ -118,7 +118,9 @@ final class SnapshotHistory {
                     "ca",
                     "groups",
                     3600,
-                    List.of(new SsoSettings.Grant("web-team", Role.OPERATOR, "web")));
+                    List.of(new SsoSettings.Grant("web-team", Role.OPERATOR, "web")),
+                    List.of(),
+                    Optional.empty());
 
     /** The first that was released. */
     static final int OLDEST = 18;

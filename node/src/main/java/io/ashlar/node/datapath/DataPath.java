@@ -28,6 +28,7 @@ import io.ashlar.replication.transport.TcpTransport;
 import io.ashlar.replication.transport.TransportTls;
 import io.ashlar.replication.transport.Ucx;
 import io.ashlar.volume.memory.MemoryBudget;
+import io.ashlar.volume.rules.FenceRules;
 import io.ashlar.volume.service.VolumeNode;
 import io.ashlar.volume.transport.TransportLoops;
 import java.net.InetSocketAddress;
@@ -134,7 +135,8 @@ public final class DataPath {
                         MemoryShares.volumes()
                                 .withReceiveBuffer(shared.sockets::receiveBytesMax)
                                 .withLowSpacePercent(
-                                        100 - configuration.limits().deviceNearlyFullPercent()));
+                                        100 - configuration.limits().deviceNearlyFullPercent()),
+                        FenceRules.ALL);
     }
 
     private static PeerAddresses addresses(MetadataClient metadata) {

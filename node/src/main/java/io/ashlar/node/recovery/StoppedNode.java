@@ -182,7 +182,8 @@ public final class StoppedNode implements AutoCloseable {
                         false,
                         BootId.read(),
                         MetadataConfig.Timing.DEFAULT,
-                        _ -> {});
+                        _ -> {},
+                        Optional.empty());
         return new ControlPlaneRepair(config, List.of());
     }
 

@@ -244,7 +244,8 @@ final class OtherHistoryTest {
                     false,
                     new UUID(id, 1),
                     MetadataConfig.Timing.DEFAULT,
-                    _ -> {});
+                    _ -> {},
+                    Optional.empty());
         }
     }
 }

@@ -38,6 +38,7 @@ import io.ashlar.volume.HostConnection;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
 import io.ashlar.volume.VolumeSettings;
+import io.ashlar.volume.rules.FenceRules;
 import io.ashlar.volume.service.VolumeNode;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -230,7 +231,8 @@ final class SeveralLoopsTest {
                             groups::isIsolated,
                             groups::links,
                             groups::freePercent,
-                            VolumeSettings.defaults());
+                            VolumeSettings.defaults(),
+                            FenceRules.ALL);
         }
 
         void start() {

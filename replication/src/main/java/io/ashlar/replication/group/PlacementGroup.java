@@ -284,11 +284,6 @@ public final class PlacementGroup {
         return epoch;
     }
 
-    /** Whether this node has no data of the group; for the simulation. */
-    public boolean isEmpty() {
-        return removal.isEmpty();
-    }
-
     /** Whether the group's pool is deleted, and this node has no data of it left. */
     public boolean isDeleted() {
         return context.isPoolDeleted()

@@ -48,10 +48,6 @@ final class FormerFence {
         handOver.hosts().forEach(host -> hosts.put(host.host(), host));
     }
 
-    ProcessId issuer() {
-        return issuer;
-    }
-
     /**
      * Whether the previous owner's ticket is newer than all relevant marks. The host's activity on
      * other paths counts only if it answers no pings; otherwise a ping decides.

@@ -157,41 +157,6 @@ public final class VolumeNode {
      * @param keys the cluster keys, which encrypt host secrets and copy point keys
      * @param links the broken links between nodes
      * @param freePercent see {@link SpaceEstimate#freePercent}
-     */
-    public VolumeNode(
-            ProcessId self,
-            Clock clock,
-            RandomSource random,
-            Nonces nonces,
-            List<Shard> shards,
-            PeerTransport transport,
-            BlockGroups groups,
-            MetadataClient metadata,
-            Supplier<ClusterKeys> keys,
-            Connectivity connectivity,
-            Supplier<Links> links,
-            IntSupplier freePercent,
-            VolumeSettings settings) {
-        this(
-                self,
-                clock,
-                random,
-                nonces,
-                shards,
-                transport,
-                groups,
-                metadata,
-                keys,
-                connectivity,
-                links,
-                freePercent,
-                settings,
-                FenceRules.ALL);
-    }
-
-    /**
-     * For the simulation's mutants, which switch rules off.
-     *
      * @param rules always {@link FenceRules#ALL} in production
      */
     public VolumeNode(

@@ -49,11 +49,6 @@ public final class Keys {
         return putChunk(out, pg, chunk).putInt(block);
     }
 
-    /** Returns a key below all of the pool's keys, and above those of earlier pools. */
-    static byte[] pool(int pool) {
-        return ByteBuffer.allocate(Integer.BYTES).putInt(pool).array();
-    }
-
     public static byte[] group(PgId pg) {
         return putGroup(ByteBuffer.allocate(GROUP_BYTES), pg).array();
     }

@@ -81,7 +81,8 @@ class MirrorProtectionTest extends MirrorPair {
                                 "",
                                 "",
                                 "",
-                                ApiFixture.KEYS.keys().seal("", new byte[1])),
+                                ApiFixture.KEYS.keys().seal("", new byte[1]),
+                                BackupRepository.Options.NONE),
                         Optional.empty()));
     }
 
