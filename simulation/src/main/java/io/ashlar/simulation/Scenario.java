@@ -173,6 +173,14 @@ public enum Scenario {
                     FaultKind.POWER_CUT_OF_ALL)),
     /** Disks that fill and empty again. */
     FULL_DISKS(drawn -> hectic(drawn.on(3, 3, 1, 1), FaultKind.FILL_DISK, FaultKind.STALL)),
+    /** Replicas that move to disks with too little room for them. */
+    SMALL_DISKS(drawn ->
+            drawn.on(new Options.Cluster(5, 1, 2, 1, 2))
+                    .under(drawn.load().withChunksPerVolume(4))
+                    .with(
+                            FaultInjector.Settings.of(
+                                    SimWorld.SECOND, SimWorld.SECOND, FaultKind.MOVE_TARGETS))
+                    .with(Options.Operation.PLAIN.withHasSmallDisks(true))),
     /** Disks that hang for up to half a minute while their nodes stay responsive. */
     HUNG_DISKS(drawn ->
             hectic(drawn.on(3, 3, 1, 2))
@@ -382,6 +390,12 @@ public enum Scenario {
     IMPATIENT_ISCSI(drawn -> impatient(drawn, HostStyle.ISCSI)),
     /** A host of each kind at the same volume. */
     IMPATIENT_NEIGHBOURS(drawn -> impatient(drawn, HostStyle.NVME, HostStyle.ISCSI)),
+    /** Multipath hosts whose links are cut, while the owner and its tickets stay valid. */
+    CUT_MULTIPATH(drawn ->
+            impatient(drawn, HostStyle.MULTIPATH)
+                    .with(
+                            FaultInjector.Settings.of(
+                                    300 * SimWorld.MILLI, SimWorld.SECOND, FaultKind.CUT_HOST))),
     /** Two hosts that send COMPARE AND WRITE, while replies are lost with their owners. */
     COMPARING(drawn -> comparing(drawn, HostStyle.MULTIPATH), Scenario::longLogs),
     /** As above, through the production iSCSI sessions. */
@@ -494,6 +508,8 @@ public enum Scenario {
             Scenario::restless),
     /** A volume is moved from host to host, while views lag and writes are slow. */
     REMAPPED(drawn -> rightsThatChange(drawn, drawn.load().withRemaps(true))),
+    /** As above, with writes that stalling disks keep in flight. */
+    SLOWLY_REMAPPED(drawn -> REMAPPED.options.apply(drawn).with(disksThatTakeTheirTime())),
     /** Volumes that are filled from a failing base, while members and primaries change. */
     RESTORES(drawn -> drawn.on(4, 2, 1, 2).under(drawn.load().comparing(1, 0).restoring())),
     /** Fills that end while writes to their volumes are lost with their primary. */

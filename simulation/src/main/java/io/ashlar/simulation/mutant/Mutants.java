@@ -481,7 +481,7 @@ public final class Mutants {
                     Mutant.of(
                             FenceRules.Rule.PING,
                             "what waited in the host's send buffer is taken for new",
-                            Scenario.IMPATIENT_MULTIPATH,
+                            Scenario.CUT_MULTIPATH,
                             200),
                     Mutant.of(
                             FenceRules.Rule.DRAIN,
@@ -553,7 +553,7 @@ public final class Mutants {
                     Mutant.of(
                             FenceRules.Rule.UNMAP_DRAIN,
                             "an unmap is confirmed while the host's writes are in flight",
-                            Scenario.REMAPPED,
+                            Scenario.SLOWLY_REMAPPED,
                             100));
 
     private static final List<Mutant> RESERVATIONS =

@@ -77,7 +77,7 @@ final class StripeMutants {
                     Mutant.of(
                             PgRules.Rule.HEADROOM,
                             "background work fills a disk until hosts' writes are refused",
-                            Scenario.COMBINED,
+                            Scenario.SMALL_DISKS,
                             60));
 
     private StripeMutants() {}
