@@ -137,9 +137,11 @@ public final class LockCommand {
                             + (vote.volume() == null ? "all locks" : "volume " + vote.volume())
                             + "\n");
         }
-        Table table = new Table("ID", "DUE", "CHANGE");
-        locks.changes()
-                .forEach(change -> table.row(change.id(), change.due(), change.description()));
-        return locks.changes().isEmpty() ? text.toString() : text + "\n" + table.render();
+        return text
+                + Table.of(locks.changes())
+                        .column("ID", Schemas.DelayedChange::id)
+                        .column("DUE", Schemas.DelayedChange::due)
+                        .column("CHANGE", Schemas.DelayedChange::description)
+                        .asParagraph();
     }
 }

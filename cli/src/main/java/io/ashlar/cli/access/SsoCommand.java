@@ -115,13 +115,13 @@ public final class SsoCommand {
     }
 
     private static String text(Schemas.SsoSettings settings) {
-        Table table = new Table("GROUP", "ROLE", "PROJECT");
-        for (Schemas.SsoGrant grant : Objects.requireNonNull(settings.grants())) {
-            table.row(
-                    PrintableText.escape(String.valueOf(grant.group())),
-                    String.valueOf(grant.role()),
-                    Objects.requireNonNullElse(grant.project(), "-"));
-        }
+        var table =
+                Table.of(Objects.requireNonNull(settings.grants()))
+                        .column(
+                                "GROUP",
+                                grant -> PrintableText.escape(String.valueOf(grant.group())))
+                        .column("ROLE", grant -> String.valueOf(grant.role()))
+                        .column("PROJECT", Schemas.SsoGrant::project);
         return PrintableText.escape(
                         "provider "
                                 + settings.issuer()

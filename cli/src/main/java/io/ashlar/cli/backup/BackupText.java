@@ -5,61 +5,58 @@ import io.ashlar.backup.Backup;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.text.Fields;
 import io.ashlar.cli.text.Table;
+import io.ashlar.cli.text.Words;
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.PrintableText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Repositories, policies and backups as text. */
 final class BackupText {
     private BackupText() {}
 
     static String repositories(List<Schemas.BackupRepository> repositories) {
-        Table table = new Table("REPOSITORY", "URL", "ENDPOINT");
-        repositories.forEach(each ->
-                table.row(each.name(), each.url() + options(each), orDash(each.endpoint())));
-        return repositories.isEmpty()
-                ? "there is no repository; add one with 'ashlar backup repository add'\n"
-                : table.render();
+        return Table.of(repositories)
+                .column("REPOSITORY", Schemas.BackupRepository::name)
+                .column("URL", each -> each.url() + options(each))
+                .column("ENDPOINT", Schemas.BackupRepository::endpoint)
+                .renderOr("there is no repository; add one with 'ashlar backup repository add'\n");
     }
 
     static String checks(List<Schemas.RepositoryCheck> checks) {
-        Table table = new Table("NODE", "RESULT");
-        checks.forEach(check ->
-                table.row(
-                        check.node(),
-                        PrintableText.escape(
-                                Objects.requireNonNullElse(
-                                        check.problem(),
-                                        Boolean.FALSE.equals(check.mayDelete())
-                                                ? "ok, but the credentials cannot delete, so nothing is pruned"
-                                                : "ok"))));
-        return table.render();
+        return Table.of(checks)
+                .column("NODE", Schemas.RepositoryCheck::node)
+                .column("RESULT", BackupText::result)
+                .render();
+    }
+
+    private static String result(Schemas.RepositoryCheck check) {
+        if (check.problem() != null) {
+            return PrintableText.escape(check.problem());
+        }
+        return Boolean.FALSE.equals(check.mayDelete())
+                ? "ok, but the credentials cannot delete, so nothing is pruned"
+                : "ok";
     }
 
     static String backups(List<Schemas.VolumeBackup> backups) {
-        Table table = new Table("BACKUP", "POLICY", "TIME", "VOLUMES");
-        for (Schemas.VolumeBackup backup : backups) {
-            String volumes =
-                    backup.volumes().entrySet().stream()
-                            .map(volume ->
-                                    volume.getKey()
-                                            + " ("
-                                            + ByteSize.format(volume.getValue())
-                                            + ")")
-                            .collect(Collectors.joining(", "));
-            table.row(
-                    backup.id(),
-                    backup.policy(),
-                    backup.time(),
-                    (Boolean.TRUE.equals(backup.isDamaged()) ? "DAMAGED: " : "") + volumes);
-        }
-        return backups.isEmpty() ? "the repository has no backup\n" : table.render();
+        return Table.of(backups)
+                .column("BACKUP", Schemas.VolumeBackup::id)
+                .column("POLICY", Schemas.VolumeBackup::policy)
+                .column("TIME", Schemas.VolumeBackup::time)
+                .column("VOLUMES", BackupText::contents)
+                .renderOr("the repository has no backup\n");
+    }
+
+    private static String contents(Schemas.VolumeBackup backup) {
+        return (Boolean.TRUE.equals(backup.isDamaged()) ? "DAMAGED: " : "")
+                + Words.list(
+                        backup.volumes().entrySet(),
+                        volume ->
+                                volume.getKey() + " (" + ByteSize.format(volume.getValue()) + ")");
     }
 
     /** Warnings about series that are unreadable or have no complete backup. */
@@ -86,32 +83,24 @@ final class BackupText {
     }
 
     static String policies(List<Schemas.BackupPolicy> policies) {
-        Table table =
-                new Table("POLICY", "REPOSITORY", "VOLUMES", "LAST", "NEXT", "STORED", "STATE");
-        for (Schemas.BackupPolicy policy : policies) {
-            table.row(
-                    policy.name(),
-                    policy.repository(),
-                    volumes(policy).size(),
-                    policy.last() == null ? "-" : policy.last().time(),
-                    orDash(policy.next()),
-                    ByteSize.format(policy.repositoryBytes()),
-                    state(policy));
-        }
-        return policies.isEmpty()
-                ? "there is no policy; create one with 'ashlar backup policy set'\n"
-                : table.render();
+        return Table.of(policies)
+                .column("POLICY", Schemas.BackupPolicy::name)
+                .column("REPOSITORY", Schemas.BackupPolicy::repository)
+                .column("VOLUMES", policy -> volumes(policy).size())
+                .column("LAST", policy -> policy.last() == null ? null : policy.last().time())
+                .column("NEXT", Schemas.BackupPolicy::next)
+                .size("STORED", Schemas.BackupPolicy::repositoryBytes)
+                .column("STATE", BackupText::state)
+                .renderOr("there is no policy; create one with 'ashlar backup policy set'\n");
     }
 
     static String fills(List<Schemas.Fill> fills) {
-        Table table = new Table("FILLING", "FROM", "JOB", "DONE");
-        fills.forEach(fill ->
-                table.row(
-                        fill.volume(),
-                        fill.source(),
-                        fill.job() == null ? "-" : fill.job(),
-                        fill.percent() + " %"));
-        return fills.isEmpty() ? "" : "\n" + table.render();
+        return Table.of(fills)
+                .column("FILLING", Schemas.Fill::volume)
+                .column("FROM", Schemas.Fill::source)
+                .column("JOB", Schemas.Fill::job)
+                .column("DONE", fill -> fill.percent() + " %")
+                .asParagraph();
     }
 
     static String policy(Schemas.BackupPolicy policy) {
@@ -210,10 +199,6 @@ final class BackupText {
         return policy.lostVolumes() == null
                 ? "idle"
                 : "has lost " + policy.lostVolumes().size() + " volumes";
-    }
-
-    private static String orDash(@Nullable String text) {
-        return Objects.requireNonNullElse(text, "-");
     }
 
     private static String options(Schemas.BackupRepository repository) {

@@ -173,9 +173,11 @@ final class ExtractCommand implements Runnable {
         }
         List<SalvagingImage.Range> damage = salvaged.damage();
         if (!damage.isEmpty()) {
-            Table table = new Table("DAMAGED OFFSET", "BYTES");
-            damage.forEach(range -> table.row(range.offset(), range.length()));
-            print(table.render());
+            print(
+                    Table.of(damage)
+                            .column("DAMAGED OFFSET", SalvagingImage.Range::offset)
+                            .column("BYTES", SalvagingImage.Range::length)
+                            .render());
             throw CliException.failed(
                     target
                             + " has zeros in place of "

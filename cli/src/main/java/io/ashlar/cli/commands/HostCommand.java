@@ -115,15 +115,17 @@ public final class HostCommand {
                 .forEach(node ->
                         connection.warn(
                                 "node " + node + " does not respond; its paths are missing"));
-        Table table = new Table("HOST", "NODE", "PROTOCOL", "INITIATOR PORT");
-        all.paths()
-                .forEach(path ->
-                        table.row(
-                                path.host(),
-                                path.node(),
-                                path.protocol() + (path.transport().equals("rdma") ? "/rdma" : ""),
-                                path.initiatorPort()));
+        var table =
+                Table.of(all.paths())
+                        .column("HOST", Schemas.HostPath::host)
+                        .column("NODE", Schemas.HostPath::node)
+                        .column("PROTOCOL", HostCommand::protocol)
+                        .column("INITIATOR PORT", Schemas.HostPath::initiatorPort);
         connection.print(reply.json(), table::render);
+    }
+
+    private static String protocol(Schemas.HostPath path) {
+        return path.protocol() + (path.transport().equals("rdma") ? "/rdma" : "");
     }
 
     @Command(

@@ -8,6 +8,7 @@ import io.ashlar.cli.text.JobText;
 import io.ashlar.cli.text.Table;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -80,18 +81,15 @@ public final class JobCommand {
     }
 
     static String table(List<Schemas.Job> jobs) {
-        Table table = new Table("JOB", "WHAT", "STATE", "PROGRESS", "STARTED", "ENDED", "NOTE");
-        for (Schemas.Job job : jobs) {
-            table.row(
-                    job.id(),
-                    JobText.what(job),
-                    job.state().toLowerCase(Locale.ROOT),
-                    JobText.progress(job),
-                    job.started(),
-                    JobText.or(job.ended(), "-"),
-                    JobText.or(job.note(), ""));
-        }
-        return table.render();
+        return Table.of(jobs)
+                .column("JOB", Schemas.Job::id)
+                .column("WHAT", JobText::what)
+                .column("STATE", job -> job.state().toLowerCase(Locale.ROOT))
+                .column("PROGRESS", JobText::progress)
+                .column("STARTED", Schemas.Job::started)
+                .column("ENDED", Schemas.Job::ended)
+                .column("NOTE", job -> Objects.toString(job.note(), ""))
+                .render();
     }
 
     private static String one(Schemas.Job job) {
@@ -101,7 +99,7 @@ public final class JobCommand {
                 .add("state", job.state().toLowerCase(Locale.ROOT))
                 .add("progress", JobText.progress(job))
                 .add("started", job.started() + ", " + job.startedBy())
-                .format("ended", "%s, %s", job.ended(), JobText.or(job.endedBy(), "unknown"))
+                .format("ended", "%s, %s", job.ended(), Objects.toString(job.endedBy(), "unknown"))
                 .add("note", job.note())
                 .toString();
     }

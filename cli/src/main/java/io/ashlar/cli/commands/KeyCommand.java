@@ -6,6 +6,7 @@ import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.setup.FileOwners;
 import io.ashlar.cli.text.Table;
+import io.ashlar.cli.text.Words;
 import io.ashlar.common.Reason;
 import io.ashlar.common.crypt.KeyFile;
 import io.ashlar.common.crypt.KeyFileException;
@@ -16,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -77,28 +77,16 @@ public final class KeyCommand {
     }
 
     private static String keys(List<Schemas.Key> keys) {
-        Table table =
-                new Table(
-                        "KEY",
-                        "NODES",
-                        "VOLUMES",
-                        "HOSTS",
-                        "REPOSITORIES",
-                        "PEERS",
-                        "CHANNELS",
-                        "SSO");
-        for (Schemas.Key key : keys) {
-            table.row(
-                    key.id(),
-                    key.nodes().stream().map(String::valueOf).collect(Collectors.joining(", ")),
-                    key.volumes(),
-                    key.hosts(),
-                    Objects.requireNonNullElse(key.repositories(), 0),
-                    Objects.requireNonNullElse(key.peers(), 0),
-                    Objects.requireNonNullElse(key.channels(), 0),
-                    Objects.requireNonNullElse(key.providers(), 0));
-        }
-        return table.render();
+        return Table.of(keys)
+                .column("KEY", Schemas.Key::id)
+                .column("NODES", key -> Words.join(", ", key.nodes()))
+                .column("VOLUMES", Schemas.Key::volumes)
+                .column("HOSTS", Schemas.Key::hosts)
+                .column("REPOSITORIES", key -> Objects.requireNonNullElse(key.repositories(), 0))
+                .column("PEERS", key -> Objects.requireNonNullElse(key.peers(), 0))
+                .column("CHANNELS", key -> Objects.requireNonNullElse(key.channels(), 0))
+                .column("SSO", key -> Objects.requireNonNullElse(key.providers(), 0))
+                .render();
     }
 
     @Command(

@@ -10,8 +10,8 @@ import io.ashlar.cli.setup.JoinCommand;
 import io.ashlar.cli.setup.RejoinCommand;
 import io.ashlar.cli.setup.RunCommand;
 import io.ashlar.cli.text.StatusText;
+import io.ashlar.cli.text.Words;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -78,19 +78,14 @@ public final class NodeCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "NODE", arity = "1..*", description = "Their ids.")
                     List<Integer> nodes) {
-        String ids = nodes.stream().map(String::valueOf).collect(Collectors.joining(","));
-        var reply = connection.send(Api.checkStop(ids));
+        var reply = connection.send(Api.checkStop(Words.join(",", nodes)));
         connection.print(reply, NodeCommand::verdict);
         return reply.value().ok() ? CliException.EXIT_OK : CliException.EXIT_FAILED;
     }
 
     private static String verdict(Schemas.StopCheck check) {
         StringBuilder text =
-                new StringBuilder(check.nodes().size() == 1 ? "node " : "nodes ")
-                        .append(
-                                check.nodes().stream()
-                                        .map(String::valueOf)
-                                        .collect(Collectors.joining(", ")))
+                new StringBuilder(Words.nodes(check.nodes()))
                         .append(check.ok() ? " can be stopped\n" : " must not be stopped now:\n");
         for (Schemas.StopObstacle reason : check.reasons()) {
             text.append("  %s; %s\n".formatted(reason.message(), reason.remedy()));

@@ -9,7 +9,6 @@ import io.ashlar.cli.common.TextFile;
 import io.ashlar.cli.text.Table;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -138,18 +137,15 @@ public final class NotifyCommand {
 
     @Command(name = "list", description = "List the channels.")
     void list(@Mixin Connection connection) {
-        connection.print(
-                Api.listChannels(),
-                channels -> {
-                    Table table = new Table("CHANNEL", "DESTINATION", "LAST ERROR");
-                    for (Schemas.Channel channel : channels) {
-                        table.row(
-                                channel.name(),
-                                channel.summary(),
-                                Objects.requireNonNullElse(channel.error(), "-"));
-                    }
-                    return table.render();
-                });
+        connection.print(Api.listChannels(), NotifyCommand::table);
+    }
+
+    private static String table(List<Schemas.Channel> channels) {
+        return Table.of(channels)
+                .column("CHANNEL", Schemas.Channel::name)
+                .column("DESTINATION", Schemas.Channel::summary)
+                .column("LAST ERROR", Schemas.Channel::error)
+                .render();
     }
 
     @Command(name = "delete", description = "Delete a channel.")

@@ -6,9 +6,9 @@ import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.text.Table;
+import io.ashlar.cli.text.Words;
 import io.ashlar.common.ByteSize;
 import java.util.List;
-import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -191,35 +191,35 @@ public final class ProjectCommand {
     }
 
     private static String table(List<Schemas.Project> projects) {
-        Table table =
-                new Table(
-                        "PROJECT",
-                        "CAPACITY",
-                        "VOLUMES",
+        return Table.of(projects)
+                .column("PROJECT", Schemas.Project::name)
+                .column("CAPACITY", each -> size(each.used().bytes(), each.quotas().bytes()))
+                .column("VOLUMES", each -> count(each.used().volumes(), each.quotas().volumes()))
+                .column(
                         "SNAPSHOTS",
-                        "HOSTS",
-                        "IN TRASH",
-                        "SNAPSHOT CAPACITY",
-                        "LONGEST LOCK");
-        for (var project : projects) {
-            var used = project.used();
-            var quotas = project.quotas();
-            table.row(
-                    project.name(),
-                    share(used.bytes(), quotas.bytes(), ByteSize::format),
-                    share(used.volumes(), quotas.volumes(), Long::toString),
-                    share(used.snapshots(), quotas.snapshots(), Long::toString),
-                    share(used.hosts(), quotas.hosts(), Long::toString),
-                    ByteSize.format(project.trashed().bytes()),
-                    used.snapshotBytes() == null
-                            ? "-"
-                            : share(used.snapshotBytes(), quotas.snapshotBytes(), ByteSize::format),
-                    quotas.lockSeconds() == null ? "-" : TimeSpan.format(quotas.lockSeconds()));
-        }
-        return table.render();
+                        each -> count(each.used().snapshots(), each.quotas().snapshots()))
+                .column("HOSTS", each -> count(each.used().hosts(), each.quotas().hosts()))
+                .size("IN TRASH", each -> each.trashed().bytes())
+                .column("SNAPSHOT CAPACITY", ProjectCommand::snapshotCapacity)
+                .column("LONGEST LOCK", ProjectCommand::longestLock)
+                .render();
     }
 
-    private static String share(long used, @Nullable Long quota, LongFunction<String> format) {
-        return format.apply(used) + (quota == null ? "" : " of " + format.apply(quota));
+    private static @Nullable String longestLock(Schemas.Project project) {
+        Long seconds = project.quotas().lockSeconds();
+        return seconds == null ? null : TimeSpan.format(seconds);
+    }
+
+    private static @Nullable String snapshotCapacity(Schemas.Project project) {
+        Long used = project.used().snapshotBytes();
+        return used == null ? null : size(used, project.quotas().snapshotBytes());
+    }
+
+    private static String size(long used, @Nullable Long quota) {
+        return Words.size(used) + (quota == null ? "" : " of " + Words.size(quota));
+    }
+
+    private static String count(long used, @Nullable Long quota) {
+        return used + (quota == null ? "" : " of " + quota);
     }
 }

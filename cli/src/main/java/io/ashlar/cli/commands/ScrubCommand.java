@@ -4,7 +4,8 @@ import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.text.Table;
-import io.ashlar.common.ByteSize;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -52,20 +53,21 @@ public final class ScrubCommand {
     }
 
     private static String groups(Schemas.ScrubState state) {
-        Table table = new Table("GROUP", "PRIMARY", "LIGHT", "DEEP");
+        record Row(String group, int node, Schemas.Scrubbed when) {}
+        List<Row> rows = new ArrayList<>();
         state.nodes()
                 .forEach((node, scrub) -> {
                     if (scrub.scrubbed() != null) {
                         scrub.scrubbed()
-                                .forEach((group, when) ->
-                                        table.row(
-                                                group,
-                                                node,
-                                                age(when.lightSeconds()),
-                                                age(when.deepSeconds())));
+                                .forEach((group, when) -> rows.add(new Row(group, node, when)));
                     }
                 });
-        return table.render();
+        return Table.of(rows)
+                .column("GROUP", Row::group)
+                .column("PRIMARY", Row::node)
+                .column("LIGHT", row -> age(row.when().lightSeconds()))
+                .column("DEEP", row -> age(row.when().deepSeconds()))
+                .render();
     }
 
     private static String text(Schemas.ScrubState state) {
@@ -84,39 +86,22 @@ public final class ScrubCommand {
                     .append(" groups nothing is known, since their primary does not answer");
         }
         text.append("\n\n");
-        Table table =
-                new Table(
-                        "NODE",
-                        "LEADS",
-                        "RUNNING",
-                        "WAITING",
-                        "LIGHT DONE",
-                        "OLDEST",
-                        "DEEP DONE",
-                        "OLDEST",
-                        "COMPARED",
-                        "DAMAGED",
-                        "REPAIRED",
-                        "INCONSISTENT",
-                        "LOST");
-        for (Map.Entry<Integer, Schemas.NodeScrub> entry : state.nodes().entrySet()) {
-            Schemas.NodeScrub node = entry.getValue();
-            table.row(
-                    entry.getKey(),
-                    node.groups(),
-                    node.running(),
-                    node.waiting(),
-                    node.lightDone(),
-                    age(node.oldestLightSeconds()),
-                    node.deepDone(),
-                    age(node.oldestDeepSeconds()),
-                    ByteSize.format(node.bytes()),
-                    node.damaged(),
-                    node.repaired(),
-                    node.inconsistent(),
-                    node.unrecoverable().size());
-        }
-        text.append(table.render());
+        text.append(
+                Table.of(state.nodes().entrySet())
+                        .column("NODE", Map.Entry::getKey)
+                        .column("LEADS", node -> node.getValue().groups())
+                        .column("RUNNING", node -> node.getValue().running())
+                        .column("WAITING", node -> node.getValue().waiting())
+                        .column("LIGHT DONE", node -> node.getValue().lightDone())
+                        .column("OLDEST", node -> age(node.getValue().oldestLightSeconds()))
+                        .column("DEEP DONE", node -> node.getValue().deepDone())
+                        .column("OLDEST", node -> age(node.getValue().oldestDeepSeconds()))
+                        .size("COMPARED", node -> node.getValue().bytes())
+                        .column("DAMAGED", node -> node.getValue().damaged())
+                        .column("REPAIRED", node -> node.getValue().repaired())
+                        .column("INCONSISTENT", node -> node.getValue().inconsistent())
+                        .column("LOST", node -> node.getValue().unrecoverable().size())
+                        .render());
         state.nodes()
                 .values()
                 .forEach(node -> {

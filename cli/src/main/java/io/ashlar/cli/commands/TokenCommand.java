@@ -89,21 +89,17 @@ public final class TokenCommand {
 
     @Command(name = "list", description = "List the tokens, without their secrets.")
     void list(@Mixin Connection connection) {
-        connection.print(
-                Api.listTokens(),
-                tokens -> {
-                    Table table = new Table("NAME", "ROLE", "CREATED", "EXPIRES", "CREATED BY");
-                    for (var token : tokens) {
-                        String expires = token.expires() == null ? "never" : token.expires();
-                        table.row(
-                                token.name(),
-                                token.role(),
-                                token.created(),
-                                expires,
-                                Objects.requireNonNullElse(token.createdBy(), "-"));
-                    }
-                    return table.render();
-                });
+        connection.print(Api.listTokens(), TokenCommand::tokens);
+    }
+
+    private static String tokens(List<Schemas.Token> tokens) {
+        return Table.of(tokens)
+                .column("NAME", Schemas.Token::name)
+                .column("ROLE", Schemas.Token::role)
+                .column("CREATED", Schemas.Token::created)
+                .column("EXPIRES", token -> Objects.toString(token.expires(), "never"))
+                .column("CREATED BY", Schemas.Token::createdBy)
+                .render();
     }
 
     @Command(
@@ -150,26 +146,24 @@ public final class TokenCommand {
             name = "list-join",
             description = "List the join tokens from 'ashlar node token' that can still be used.")
     void listJoin(@Mixin Connection connection) {
-        connection.print(
-                Api.listJoinTokens(),
-                list -> {
-                    Table table = new Table("ID", "NODE", "CREATED", "EXPIRES", "CREATED BY");
-                    for (var token : list.tokens()) {
-                        table.row(
-                                token.id(),
-                                token.node(),
-                                token.created(),
-                                token.expires(),
-                                token.createdBy());
-                    }
-                    StringBuilder text = new StringBuilder(table.render());
-                    for (int node : list.silent()) {
-                        text.append(
-                                "node %s did not list its join tokens; they end when it restarts\n"
-                                        .formatted(node));
-                    }
-                    return text.toString();
-                });
+        connection.print(Api.listJoinTokens(), TokenCommand::joinTokens);
+    }
+
+    private static String joinTokens(Schemas.JoinTokenList list) {
+        var table =
+                Table.of(list.tokens())
+                        .column("ID", Schemas.IssuedJoinToken::id)
+                        .column("NODE", Schemas.IssuedJoinToken::node)
+                        .column("CREATED", Schemas.IssuedJoinToken::created)
+                        .column("EXPIRES", Schemas.IssuedJoinToken::expires)
+                        .column("CREATED BY", Schemas.IssuedJoinToken::createdBy);
+        StringBuilder text = new StringBuilder(table.render());
+        for (int node : list.silent()) {
+            text.append(
+                    "node %s did not list its join tokens; they end when it restarts\n"
+                            .formatted(node));
+        }
+        return text.toString();
     }
 
     @Command(name = "revoke-join", description = "Revoke a join token, with immediate effect.")

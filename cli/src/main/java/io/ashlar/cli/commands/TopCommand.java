@@ -8,16 +8,15 @@ import io.ashlar.cli.text.SlowestTable;
 import io.ashlar.cli.text.StagesTable;
 import io.ashlar.cli.text.Table;
 import io.ashlar.cli.text.Terminal;
+import io.ashlar.cli.text.Words;
 import io.ashlar.cli.trace.OtlpSpans;
 import java.io.PrintWriter;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -162,25 +161,8 @@ public final class TopCommand implements Callable<Integer> {
 
     private static String text(
             Schemas.Activity activity, List<Schemas.VolumeActivity> busiest, int width) {
-        Table volumes = table("VOLUME", "OWNER");
-        busiest.forEach(v ->
-                row(
-                        volumes,
-                        List.of(v.volume(), "node " + v.owner()),
-                        v.queueDepth(),
-                        v.reads(),
-                        v.writes(),
-                        v.others()));
-        Table nodes = table("NODE", "");
-        for (Schemas.NodeActivity node : activity.nodes()) {
-            row(
-                    nodes,
-                    List.of(node.node(), ""),
-                    node.queueDepth(),
-                    node.reads(),
-                    node.writes(),
-                    node.others());
-        }
+        var volumes = table("VOLUME", "OWNER", busiest.stream().map(Row::of).toList());
+        var nodes = table("NODE", "", activity.nodes().stream().map(Row::of).toList());
         int hidden = activity.volumes().size() - busiest.size();
         return "%s, %s s measured, times in ms%n%n%s%s%n%s"
                 .formatted(
@@ -197,51 +179,48 @@ public final class TopCommand implements Callable<Integer> {
                 + volume.others().perSecond();
     }
 
-    private static Table table(String... first) {
-        return new Table(
-                Stream.concat(
-                                Arrays.stream(first),
-                                Stream.of(
-                                        "QUEUE",
-                                        "READS/S",
-                                        "MIB/S",
-                                        "P50",
-                                        "P99",
-                                        "WRITES/S",
-                                        "MIB/S",
-                                        "P50",
-                                        "P99",
-                                        "OTHERS/S"))
-                        .toArray(String[]::new));
-    }
-
-    private static void row(
-            Table table,
-            List<Object> first,
+    private record Row(
+            Object name,
+            String owner,
             int queueDepth,
             Schemas.IoActivity reads,
             Schemas.IoActivity writes,
             Schemas.IoActivity others) {
-        table.row(
-                first.get(0),
-                first.get(1),
-                queueDepth,
-                Math.round(reads.perSecond()),
-                decimal(reads.bytesPerSecond() / MIB),
-                time(reads.p50Millis()),
-                time(reads.p99Millis()),
-                Math.round(writes.perSecond()),
-                decimal(writes.bytesPerSecond() / MIB),
-                time(writes.p50Millis()),
-                time(writes.p99Millis()),
-                Math.round(others.perSecond()));
+        static Row of(Schemas.VolumeActivity v) {
+            return new Row(
+                    v.volume(),
+                    "node " + v.owner(),
+                    v.queueDepth(),
+                    v.reads(),
+                    v.writes(),
+                    v.others());
+        }
+
+        static Row of(Schemas.NodeActivity n) {
+            return new Row(n.node(), "", n.queueDepth(), n.reads(), n.writes(), n.others());
+        }
+    }
+
+    private static Table<Row> table(String name, String owner, List<Row> rows) {
+        var table =
+                Table.of(rows)
+                        .column(name, Row::name)
+                        .column(owner, Row::owner)
+                        .column("QUEUE", Row::queueDepth);
+        addActivity(table, "READS/S", Row::reads);
+        addActivity(table, "WRITES/S", Row::writes);
+        return table.column("OTHERS/S", row -> Math.round(row.others().perSecond()));
+    }
+
+    private static void addActivity(
+            Table<Row> table, String heading, Function<Row, Schemas.IoActivity> kind) {
+        table.column(heading, row -> Math.round(kind.apply(row).perSecond()))
+                .column("MIB/S", row -> Words.decimal(kind.apply(row).bytesPerSecond() / MIB, 1))
+                .column("P50", row -> time(kind.apply(row).p50Millis()))
+                .column("P99", row -> time(kind.apply(row).p99Millis()));
     }
 
     private static String time(@Nullable Double millis) {
-        return millis == null ? "-" : String.format(Locale.ROOT, "%.2f", millis);
-    }
-
-    private static String decimal(double value) {
-        return String.format(Locale.ROOT, "%.1f", value);
+        return millis == null ? "-" : Words.decimal(millis, 2);
     }
 }

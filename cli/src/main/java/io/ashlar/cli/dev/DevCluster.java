@@ -5,6 +5,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Target;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.text.Words;
 import io.ashlar.common.crypt.KeyFile;
 import io.ashlar.common.crypt.KeyFileException;
 import java.io.IOException;
@@ -364,10 +365,7 @@ final class DevCluster {
                     .append(" of ")
                     .append(status.placementGroups().total())
                     .append(" placement groups are healthy");
-            String missing =
-                    suspects.stream()
-                            .map(n -> Integer.toString(n.number()))
-                            .collect(Collectors.joining(", "));
+            String missing = Words.list(suspects, n -> Integer.toString(n.number()));
             message.append(missing.isEmpty() ? "" : ", not up: node " + missing);
             status.placementGroups()
                     .reasons()

@@ -6,10 +6,10 @@ import io.ashlar.api.Schemas.MirrorStatus;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.text.Words;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -321,9 +321,9 @@ public final class MirrorCommand {
         if (mirror.namesOnPeer() != null && !mirror.namesOnPeer().isEmpty()) {
             throw CliException.failed(
                     "the data is the same, but not the names: "
-                            + mirror.namesOnPeer().entrySet().stream()
-                                    .map(each -> each.getKey() + " is a copy of " + each.getValue())
-                                    .collect(Collectors.joining(", "))
+                            + Words.list(
+                                    mirror.namesOnPeer().entrySet(),
+                                    each -> each.getKey() + " is a copy of " + each.getValue())
                             + "; 'ashlar health' has the remedy");
         }
         connection.print(reply, _ -> "mirror " + name + " has the same data on both clusters\n");

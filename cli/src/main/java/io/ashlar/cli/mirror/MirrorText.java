@@ -22,19 +22,18 @@ final class MirrorText {
         if (mirrors.isEmpty()) {
             return "there are no mirrors; see 'ashlar mirror --help'\n";
         }
-        Table table =
-                new Table("MIRROR", "PEER", "ROLE", "STATE", "LAG", "RPO", "VOLUMES", "TRANSFER");
+        var table =
+                Table.of(mirrors)
+                        .column("MIRROR", MirrorStatus::name)
+                        .column("PEER", MirrorStatus::peer)
+                        .column("ROLE", MirrorStatus::role)
+                        .column("STATE", MirrorStatus::state)
+                        .column("LAG", MirrorText::lag)
+                        .column("RPO", mirror -> TimeSpan.format(mirror.rpoSeconds()))
+                        .column("VOLUMES", mirror -> mirror.volumes().size())
+                        .column("TRANSFER", mirror -> percent(mirror.transfer()));
         StringBuilder problems = new StringBuilder();
         for (MirrorStatus mirror : mirrors) {
-            table.row(
-                    mirror.name(),
-                    mirror.peer(),
-                    mirror.role(),
-                    mirror.state(),
-                    lag(mirror),
-                    TimeSpan.format(mirror.rpoSeconds()),
-                    mirror.volumes().size(),
-                    Objects.requireNonNullElse(percent(mirror.transfer()), "-"));
             obstacle(mirror)
                     .ifPresent(text ->
                             problems.append(mirror.name()).append(": ").append(text).append('\n'));
@@ -157,17 +156,11 @@ final class MirrorText {
     }
 
     static String peers(List<Schemas.MirrorPeer> peers) {
-        if (peers.isEmpty()) {
-            return "there are no peers; start with 'ashlar mirror peer invite'\n";
-        }
-        Table table = new Table("PEER", "CLUSTER", "ADDRESSES", "INVITED UNTIL");
-        for (Schemas.MirrorPeer peer : peers) {
-            table.row(
-                    peer.name(),
-                    Objects.toString(peer.cluster(), "not paired"),
-                    String.join(", ", peer.addresses()),
-                    Objects.requireNonNullElse(peer.invitedUntil(), "-"));
-        }
-        return table.render();
+        return Table.of(peers)
+                .column("PEER", Schemas.MirrorPeer::name)
+                .column("CLUSTER", peer -> Objects.toString(peer.cluster(), "not paired"))
+                .column("ADDRESSES", peer -> String.join(", ", peer.addresses()))
+                .column("INVITED UNTIL", Schemas.MirrorPeer::invitedUntil)
+                .renderOr("there are no peers; start with 'ashlar mirror peer invite'\n");
     }
 }

@@ -7,6 +7,7 @@ import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.text.Words;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -14,7 +15,6 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
@@ -190,8 +190,10 @@ final class PeerMirrors {
 
     private CliException failed(String summary) {
         return CliException.failed(
-                failures.entrySet().stream()
-                        .map(each -> each.getKey() + " (" + each.getValue() + ")")
-                        .collect(Collectors.joining(", ", summary + ": ", "")));
+                summary
+                        + ": "
+                        + Words.list(
+                                failures.entrySet(),
+                                each -> each.getKey() + " (" + each.getValue() + ")"));
     }
 }

@@ -1,11 +1,11 @@
 package io.ashlar.cli.text;
 
+import static io.ashlar.cli.text.Words.size;
+
 import io.ashlar.api.Schemas;
-import io.ashlar.common.ByteSize;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the capacity report. */
@@ -20,33 +20,25 @@ public final class CapacityText {
         text.add("left", size(capacity.leftBytes()));
         text.add("full", filling(capacity.filling()));
         if (!capacity.silent().isEmpty()) {
-            String nodes =
-                    capacity.silent().stream()
-                            .map(String::valueOf)
-                            .collect(Collectors.joining(", "));
+            String nodes = Words.join(", ", capacity.silent());
             text.format("unknown", "nodes %s do not answer, and are not counted", nodes);
         }
-        Table pools =
-                new Table("POOL", "REPLICAS", "USED ABOUT", "PROMISED", "OF IT TRASH", "CAN TAKE");
-        for (Schemas.PoolCapacity pool : capacity.pools()) {
-            pools.row(
-                    pool.name(),
-                    pool.replicas(),
-                    size(pool.usedBytes()),
-                    size(pool.promisedBytes()),
-                    size(pool.trashBytes()),
-                    size(pool.leftBytes()));
-        }
-        Table domains = new Table("DOMAIN", "NODES", "CAPACITY", "USED", "PROMISED", "LEFT");
-        for (Schemas.DomainCapacity domain : capacity.failureDomains()) {
-            domains.row(
-                    domain.name(),
-                    domain.nodes().stream().map(String::valueOf).collect(Collectors.joining(" ")),
-                    size(domain.capacityBytes()),
-                    size(domain.usedBytes()),
-                    size(domain.promisedBytes()),
-                    size(domain.leftBytes()));
-        }
+        var pools =
+                Table.of(capacity.pools())
+                        .column("POOL", Schemas.PoolCapacity::name)
+                        .column("REPLICAS", Schemas.PoolCapacity::replicas)
+                        .size("USED ABOUT", Schemas.PoolCapacity::usedBytes)
+                        .size("PROMISED", Schemas.PoolCapacity::promisedBytes)
+                        .size("OF IT TRASH", Schemas.PoolCapacity::trashBytes)
+                        .size("CAN TAKE", Schemas.PoolCapacity::leftBytes);
+        var domains =
+                Table.of(capacity.failureDomains())
+                        .column("DOMAIN", Schemas.DomainCapacity::name)
+                        .column("NODES", domain -> Words.join(" ", domain.nodes()))
+                        .size("CAPACITY", Schemas.DomainCapacity::capacityBytes)
+                        .size("USED", Schemas.DomainCapacity::usedBytes)
+                        .size("PROMISED", Schemas.DomainCapacity::promisedBytes)
+                        .size("LEFT", Schemas.DomainCapacity::leftBytes);
         text.append("\n" + pools.render() + encoded(capacity.pools()));
         text.append("\n" + classes(capacity.deviceClasses()) + domains.render());
         return text + (capacity.loss() == null ? "" : "\n" + loss(capacity.loss()));
@@ -56,32 +48,29 @@ public final class CapacityText {
         if (classes == null) {
             return "";
         }
-        Table table = new Table("CLASS", "DEVICES", "CAPACITY", "USED", "LEFT");
-        classes.forEach(each ->
-                table.row(
-                        each.name(),
-                        each.devices(),
-                        size(each.capacityBytes()),
-                        size(each.usedBytes()),
-                        size(each.leftBytes())));
-        return table.render() + "\n";
+        return Table.of(classes)
+                        .column("CLASS", Schemas.ClassCapacity::name)
+                        .column("DEVICES", Schemas.ClassCapacity::devices)
+                        .size("CAPACITY", Schemas.ClassCapacity::capacityBytes)
+                        .size("USED", Schemas.ClassCapacity::usedBytes)
+                        .size("LEFT", Schemas.ClassCapacity::leftBytes)
+                        .render()
+                + "\n";
     }
 
     /** Empty if no pool has stripes. */
     private static String encoded(List<Schemas.PoolCapacity> pools) {
-        Table table = new Table("POOL", "REPLICATED ABOUT", "ENCODED", "DEAD", "IN FRAGMENTS OF");
-        for (Schemas.PoolCapacity pool : pools) {
-            Schemas.EncodedSpace space = pool.encoded();
-            if (space != null) {
-                table.row(
-                        pool.name(),
-                        size(Objects.requireNonNullElse(pool.replicatedBytes(), 0L)),
-                        size(space.liveBytes()),
-                        size(space.deadBytes()),
-                        size(space.fragmentBytes()));
-            }
-        }
-        return pools.stream().anyMatch(pool -> pool.encoded() != null) ? "\n" + table.render() : "";
+        return Table.of(pools.stream().filter(pool -> pool.encoded() != null).toList())
+                .column("POOL", Schemas.PoolCapacity::name)
+                .size(
+                        "REPLICATED ABOUT",
+                        pool -> Objects.requireNonNullElse(pool.replicatedBytes(), 0L))
+                .size("ENCODED", pool -> Objects.requireNonNull(pool.encoded()).liveBytes())
+                .size("DEAD", pool -> Objects.requireNonNull(pool.encoded()).deadBytes())
+                .size(
+                        "IN FRAGMENTS OF",
+                        pool -> Objects.requireNonNull(pool.encoded()).fragmentBytes())
+                .asParagraph();
     }
 
     private static String filling(Schemas.Filling filling) {
@@ -117,9 +106,5 @@ public final class CapacityText {
                 loss.lostGroups());
         loss.problems().forEach(each -> text.add("  PROBLEM", each));
         return "without node " + loss.node() + "\n" + text;
-    }
-
-    private static String size(long bytes) {
-        return bytes < 0 ? "-" + ByteSize.format(-bytes) : ByteSize.format(bytes);
     }
 }

@@ -1,9 +1,9 @@
 package io.ashlar.cli.text;
 
 import io.ashlar.api.Schemas;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the physical disks of a node's devices. */
@@ -12,46 +12,39 @@ final class DiskText {
 
     /** Empty if no disk is known. */
     static String table(List<Schemas.Device> devices) {
-        Table table =
-                new Table(
-                        "DIRECTORY",
-                        "DISK",
-                        "MODEL",
-                        "SERIAL",
-                        "SLOT",
-                        "WEAR",
-                        "SPARE",
-                        "MEDIA ERRORS",
-                        "CELSIUS",
-                        "SMART");
-        boolean isEmpty = true;
+        List<Row> rows = new ArrayList<>();
         for (Schemas.Device device : devices) {
-            for (Schemas.Disk disk :
-                    Objects.requireNonNullElse(device.disks(), List.<Schemas.Disk>of())) {
-                isEmpty = false;
-                table.row(
-                        cell(device.directory(), ""),
-                        disk.name(),
-                        cell(disk.model(), ""),
-                        cell(disk.serial(), ""),
-                        cell(disk.slot(), ""),
-                        cell(disk.wearPercent(), " %"),
-                        cell(disk.sparePercent(), " %"),
-                        cell(disk.mediaErrors(), ""),
-                        cell(disk.temperatureCelsius(), ""),
-                        (device.failure() == null ? "" : "as last seen: ")
-                                + disk.status().toLowerCase(Locale.ROOT)
-                                + (disk.problem() == null ? "" : ": " + disk.problem())
-                                + (disk.unanswered() == null
-                                        ? ""
-                                        : "; no report since %s (%s)"
-                                                .formatted(disk.reportedAt(), disk.unanswered())));
+            if (device.disks() != null) {
+                device.disks().forEach(disk -> rows.add(new Row(device, disk)));
             }
         }
-        return isEmpty ? "" : "\n" + table.render();
+        return Table.of(rows)
+                .column("DIRECTORY", row -> row.device.directory())
+                .column("DISK", row -> row.disk.name())
+                .column("MODEL", row -> row.disk.model())
+                .column("SERIAL", row -> row.disk.serial())
+                .column("SLOT", row -> row.disk.slot())
+                .column("WEAR", row -> percent(row.disk.wearPercent()))
+                .column("SPARE", row -> percent(row.disk.sparePercent()))
+                .column("MEDIA ERRORS", row -> row.disk.mediaErrors())
+                .column("CELSIUS", row -> row.disk.temperatureCelsius())
+                .column("SMART", Row::verdict)
+                .asParagraph();
     }
 
-    private static String cell(@Nullable Object value, String unit) {
-        return value == null ? "-" : value + unit;
+    private record Row(Schemas.Device device, Schemas.Disk disk) {
+        String verdict() {
+            return (device.failure() == null ? "" : "as last seen: ")
+                    + disk.status().toLowerCase(Locale.ROOT)
+                    + (disk.problem() == null ? "" : ": " + disk.problem())
+                    + (disk.unanswered() == null
+                            ? ""
+                            : "; no report since %s (%s)"
+                                    .formatted(disk.reportedAt(), disk.unanswered()));
+        }
+    }
+
+    private static @Nullable String percent(@Nullable Long value) {
+        return value == null ? null : value + " %";
     }
 }

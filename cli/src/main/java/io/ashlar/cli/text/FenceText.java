@@ -1,6 +1,7 @@
 package io.ashlar.cli.text;
 
 import io.ashlar.api.Schemas;
+import java.util.List;
 import java.util.Locale;
 
 /** Formats fence certificates. */
@@ -12,60 +13,38 @@ public final class FenceText {
         text.append("volume       ").append(proof.volume()).append('\n');
         text.append("nodes asked  ").append(proof.nodes()).append('\n');
         text.append("refused      ").append(proof.refused()).append(" parts of commands\n\n");
-        if (proof.ownerChanges().isEmpty()) {
-            text.append("no change of owner is recorded\n");
-        } else {
-            Table table =
-                    new Table(
-                            "EPOCH",
-                            "CAUSE",
-                            "FROM",
-                            "TO",
-                            "BEGAN",
-                            "DRAINED",
-                            "HELD",
-                            "TICKETS",
-                            "GROUPS",
-                            "COMMIT MS",
-                            "INSTALL MS",
-                            "PAUSE MS");
-            for (Schemas.OwnerChange change : proof.ownerChanges()) {
-                table.row(
-                        change.formerEpoch() + " to " + change.accessEpoch(),
-                        change.cause().toLowerCase(Locale.ROOT).replace('_', ' '),
-                        change.former(),
-                        change.owner(),
-                        change.began(),
-                        change.drained(),
-                        change.held() + change.heldHere(),
-                        change.ticketsTaken() ? "taken" : "refused",
-                        change.confirmations().size(),
-                        millis(change.committedMillis() - change.drainedMillis()),
-                        millis(change.installedMillis() - change.committedMillis()),
-                        millis(change.pauseMillis()));
-            }
-            text.append(table.render());
-        }
-        if (!proof.ingressSwitches().isEmpty()) {
-            Table table =
-                    new Table("EPOCH", "HOST", "FROM", "TO", "AT", "MARK", "DRAINED", "WAITED MS");
-            for (Schemas.IngressSwitch change : proof.ingressSwitches()) {
-                table.row(
-                        change.accessEpoch(),
-                        change.host(),
-                        change.former(),
-                        change.ingress(),
-                        change.at(),
-                        change.mark(),
-                        change.drained(),
-                        millis(change.waitedMillis()));
-            }
-            text.append('\n').append(table.render());
-        }
-        return text.toString();
+        return text + ownerChanges(proof.ownerChanges()) + switches(proof.ingressSwitches());
     }
 
-    private static String millis(double millis) {
-        return String.format(Locale.ROOT, "%.1f", millis);
+    private static String ownerChanges(List<Schemas.OwnerChange> changes) {
+        return Table.of(changes)
+                .column("EPOCH", c -> c.formerEpoch() + " to " + c.accessEpoch())
+                .column("CAUSE", c -> c.cause().toLowerCase(Locale.ROOT).replace('_', ' '))
+                .column("FROM", Schemas.OwnerChange::former)
+                .column("TO", Schemas.OwnerChange::owner)
+                .column("BEGAN", Schemas.OwnerChange::began)
+                .column("DRAINED", Schemas.OwnerChange::drained)
+                .column("HELD", c -> c.held() + c.heldHere())
+                .column("TICKETS", c -> c.ticketsTaken() ? "taken" : "refused")
+                .column("GROUPS", c -> c.confirmations().size())
+                .column("COMMIT MS", c -> Words.decimal(c.committedMillis() - c.drainedMillis(), 1))
+                .column(
+                        "INSTALL MS",
+                        c -> Words.decimal(c.installedMillis() - c.committedMillis(), 1))
+                .column("PAUSE MS", c -> Words.decimal(c.pauseMillis(), 1))
+                .renderOr("no change of owner is recorded\n");
+    }
+
+    private static String switches(List<Schemas.IngressSwitch> switches) {
+        return Table.of(switches)
+                .column("EPOCH", Schemas.IngressSwitch::accessEpoch)
+                .column("HOST", Schemas.IngressSwitch::host)
+                .column("FROM", Schemas.IngressSwitch::former)
+                .column("TO", Schemas.IngressSwitch::ingress)
+                .column("AT", Schemas.IngressSwitch::at)
+                .column("MARK", Schemas.IngressSwitch::mark)
+                .column("DRAINED", Schemas.IngressSwitch::drained)
+                .column("WAITED MS", each -> Words.decimal(each.waitedMillis(), 1))
+                .asParagraph();
     }
 }

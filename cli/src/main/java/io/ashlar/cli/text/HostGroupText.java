@@ -2,34 +2,29 @@ package io.ashlar.cli.text;
 
 import io.ashlar.api.Schemas;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** Formats host groups. */
 public final class HostGroupText {
     private HostGroupText() {}
 
     public static String groups(List<Schemas.HostGroup> groups) {
-        Table table = new Table("GROUP", "HOSTS", "VOLUMES");
-        for (Schemas.HostGroup group : groups) {
-            table.row(
-                    group.name(),
-                    group.hosts().size(),
-                    group.mappings().stream()
-                            .map(m -> m.volume() + " (LUN " + m.lun() + ")")
-                            .collect(Collectors.joining(", ")));
-        }
-        return table.render();
+        return Table.of(groups)
+                .column("GROUP", Schemas.HostGroup::name)
+                .column("HOSTS", group -> group.hosts().size())
+                .column("VOLUMES", HostGroupText::volumes)
+                .render();
+    }
+
+    private static String volumes(Schemas.HostGroup group) {
+        return Words.list(group.mappings(), m -> m.volume() + " (LUN " + m.lun() + ")");
     }
 
     public static String group(Schemas.HostGroup group) {
-        Table hosts = new Table("HOST");
-        group.hosts().forEach(host -> hosts.row(host));
-        Table volumes = new Table("VOLUME", "LUN");
-        group.mappings()
-                .forEach(m ->
-                        volumes.row(
-                                m.volume(),
-                                m.lun() + StatusText.mode(m.readOnly(), m.exclusive())));
+        var hosts = Table.of(group.hosts()).column("HOST", host -> host);
+        var volumes =
+                Table.of(group.mappings())
+                        .column("VOLUME", m -> m.volume())
+                        .column("LUN", m -> m.lun() + StatusText.mode(m.readOnly(), m.exclusive()));
         return "host group  " + group.name() + "\n\n" + hosts.render() + "\n" + volumes.render();
     }
 }

@@ -2,8 +2,6 @@ package io.ashlar.cli.text;
 
 import io.ashlar.api.Schemas;
 import java.util.Locale;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Jobs in words. */
 public final class JobText {
@@ -35,9 +33,5 @@ public final class JobText {
 
     public static String progress(Schemas.Job job) {
         return job.done() + " of " + job.total() + " " + job.unit();
-    }
-
-    public static String or(@Nullable String text, String other) {
-        return Objects.requireNonNullElse(text, other);
     }
 }

@@ -3,10 +3,8 @@ package io.ashlar.cli.text;
 import io.ashlar.api.Schemas;
 import io.ashlar.common.ByteSize;
 import java.time.Instant;
-import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -15,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Formats the slowest commands with their latency by stage. */
 public final class SlowestTable {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT).withZone(ZoneId.systemDefault());
+
     private SlowestTable() {}
 
     public static String of(Schemas.SlowCommands slowest) {
@@ -27,39 +28,15 @@ public final class SlowestTable {
         if (slowest.commands().isEmpty()) {
             return "no commands in that time; see --since\n" + silent;
         }
-        Table table =
-                new Table(
-                        "BEGAN",
-                        "VOLUME",
-                        "HOST",
-                        "COMMAND",
-                        "TOTAL",
-                        "HOST DATA",
-                        "TO OWNER",
-                        "ADMISSION",
-                        "TO GROUP",
-                        "GROUP",
-                        "DEVICE",
-                        "REPLICAS",
-                        "ANSWERED LAST");
-        for (Schemas.SlowCommand command : slowest.commands()) {
-            List<Object> cells =
-                    new ArrayList<>(
-                            List.of(
-                                    LocalTime.ofInstant(
-                                                    Instant.parse(command.began()),
-                                                    ZoneId.systemDefault())
-                                            .format(
-                                                    DateTimeFormatter.ofPattern(
-                                                            "HH:mm:ss", Locale.ROOT)),
-                                    command.volume(),
-                                    command.host(),
-                                    operation(command),
-                                    time(command.millis())));
-            StagesTable.inOrder(command.stages()).forEach(millis -> cells.add(time(millis)));
-            cells.add(replica(command.lastReplica()));
-            table.row(cells.toArray());
-        }
+        var table =
+                Table.of(slowest.commands())
+                        .column("BEGAN", command -> TIME.format(Instant.parse(command.began())))
+                        .column("VOLUME", Schemas.SlowCommand::volume)
+                        .column("HOST", Schemas.SlowCommand::host)
+                        .column("COMMAND", SlowestTable::operation)
+                        .column("TOTAL", command -> Words.decimal(command.millis(), 1));
+        StagesTable.addStages(table, Schemas.SlowCommand::stages, 1);
+        table.column("ANSWERED LAST", command -> replica(command.lastReplica()));
         return "times in ms, one after the other\n\n" + table.render() + silent;
     }
 
@@ -83,9 +60,5 @@ public final class SlowestTable {
                                         + disk.name()
                                         + (disk.serial() == null ? "" : " " + disk.serial()))
                         .collect(Collectors.joining());
-    }
-
-    private static String time(double millis) {
-        return String.format(Locale.ROOT, "%.1f", millis);
     }
 }

@@ -4,56 +4,48 @@ import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Stages;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 
 /** Formats each volume's mean read and write latency by stage. */
 public final class StagesTable {
+    private record Row(String volume, String kind, Schemas.IoActivity done) {}
+
     private StagesTable() {}
 
     public static String of(List<Schemas.VolumeActivity> volumes) {
-        Table table =
-                new Table(
-                        "VOLUME",
-                        "KIND",
-                        "PER S",
-                        "HOST DATA",
-                        "TO OWNER",
-                        "ADMISSION",
-                        "TO GROUP",
-                        "GROUP",
-                        "DEVICE",
-                        "REPLICAS");
+        List<Row> rows = new ArrayList<>();
         for (Schemas.VolumeActivity volume : volumes) {
-            row(table, volume, "reads", volume.reads());
-            row(table, volume, "writes", volume.writes());
+            rows.add(new Row(volume.volume(), "reads", volume.reads()));
+            rows.add(new Row(volume.volume(), "writes", volume.writes()));
         }
+        rows.removeIf(row -> row.done.stages() == null);
+        var table =
+                Table.of(rows)
+                        .column("VOLUME", Row::volume)
+                        .column("KIND", Row::kind)
+                        .column("PER S", row -> Math.round(row.done.perSecond()));
+        addStages(table, row -> Objects.requireNonNull(row.done.stages()), 3);
         return "mean times in ms, one after the other%n%n%s".formatted(table.render());
     }
 
-    private static void row(
-            Table table, Schemas.VolumeActivity volume, String kind, Schemas.IoActivity done) {
-        Stages stages = done.stages();
-        if (stages != null) {
-            List<Object> cells =
-                    new ArrayList<>(List.of(volume.volume(), kind, Math.round(done.perSecond())));
-            inOrder(stages).forEach(millis -> cells.add(time(millis)));
-            table.row(cells.toArray());
-        }
-    }
-
-    /** The latency of each stage, in the order of the columns. */
-    static List<Double> inOrder(Stages stages) {
-        return List.of(
-                stages.hostDataMillis(),
-                stages.forwardingMillis(),
-                stages.admissionMillis(),
-                stages.networkMillis(),
-                stages.groupMillis(),
-                stages.deviceMillis(),
-                stages.copiesMillis());
-    }
-
-    private static String time(double millis) {
-        return String.format(Locale.ROOT, "%.3f", millis);
+    /** Adds a column for the latency of each stage, with this many decimal places. */
+    static <T> void addStages(Table<T> table, Function<T, Stages> stages, int places) {
+        BiConsumer<String, ToDoubleFunction<Stages>> add =
+                (heading, millis) ->
+                        table.column(
+                                heading,
+                                item ->
+                                        Words.decimal(
+                                                millis.applyAsDouble(stages.apply(item)), places));
+        add.accept("HOST DATA", Stages::hostDataMillis);
+        add.accept("TO OWNER", Stages::forwardingMillis);
+        add.accept("ADMISSION", Stages::admissionMillis);
+        add.accept("TO GROUP", Stages::networkMillis);
+        add.accept("GROUP", Stages::groupMillis);
+        add.accept("DEVICE", Stages::deviceMillis);
+        add.accept("REPLICAS", Stages::copiesMillis);
     }
 }

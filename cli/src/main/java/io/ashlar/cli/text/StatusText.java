@@ -1,5 +1,7 @@
 package io.ashlar.cli.text;
 
+import static io.ashlar.cli.text.Words.size;
+
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.common.ByteSize;
@@ -7,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -143,45 +146,36 @@ public final class StatusText {
     /** One line for a live display. */
     public static String line(Schemas.Status status) {
         String nodes =
-                status.nodes().stream()
-                        .map(n -> n.id() + (n.up() ? n.leader() ? " leads" : " up" : " DOWN"))
-                        .collect(Collectors.joining(", "));
+                Words.list(
+                        status.nodes(),
+                        n -> n.id() + (n.up() ? n.leader() ? " leads" : " up" : " DOWN"));
         String used = size(status.space().usedBytes());
         return "%s | nodes: %s | groups: %s | %s used"
                 .formatted(health(status), nodes, counts(status.placementGroups()), used);
     }
 
     public static String nodes(List<Schemas.Node> nodes) {
-        Table table =
-                new Table(
-                        "NODE",
-                        "STATE",
-                        "VOTES",
-                        "DOMAIN",
-                        "WEIGHT",
-                        "ISCSI",
-                        "PRIMARIES",
-                        "REPLICAS",
-                        "VOLUMES",
-                        "USED",
-                        "CAPACITY");
-        for (Schemas.Node node : nodes) {
-            table.row(
-                    node.id(),
-                    state(node),
-                    node.voter() ? "yes" : "no",
-                    node.site() == null
-                            ? node.failureDomain()
-                            : node.site() + "/" + node.failureDomain(),
-                    node.weight(),
-                    Boolean.TRUE.equals(node.witness()) ? "(witness)" : node.addresses().iscsi(),
-                    node.primaries(),
-                    node.replicas(),
-                    node.volumes(),
-                    size(node.devices(), true),
-                    size(node.devices(), false));
-        }
-        return table.render();
+        return Table.of(nodes)
+                .column("NODE", Schemas.Node::id)
+                .column("STATE", StatusText::state)
+                .column("VOTES", node -> node.voter() ? "yes" : "no")
+                .column("DOMAIN", StatusText::domain)
+                .column("WEIGHT", Schemas.Node::weight)
+                .column("ISCSI", StatusText::iscsi)
+                .column("PRIMARIES", Schemas.Node::primaries)
+                .column("REPLICAS", Schemas.Node::replicas)
+                .column("VOLUMES", Schemas.Node::volumes)
+                .size("USED", node -> sum(node, Schemas.Device::usedBytes))
+                .size("CAPACITY", node -> sum(node, Schemas.Device::capacityBytes))
+                .render();
+    }
+
+    private static String domain(Schemas.Node node) {
+        return (node.site() == null ? "" : node.site() + "/") + node.failureDomain();
+    }
+
+    private static String iscsi(Schemas.Node node) {
+        return Boolean.TRUE.equals(node.witness()) ? "(witness)" : node.addresses().iscsi();
     }
 
     private static String state(Schemas.Node node) {
@@ -194,20 +188,10 @@ public final class StatusText {
                 : state + ", " + node.adminState().toLowerCase(Locale.ROOT);
     }
 
-    private static String size(@Nullable Long bytes) {
-        return bytes == null ? "-" : ByteSize.format(bytes);
-    }
-
-    private static String size(List<Schemas.Device> devices, boolean used) {
-        long bytes = 0;
-        for (Schemas.Device device : devices) {
-            Long part = used ? device.usedBytes() : device.capacityBytes();
-            if (part == null) {
-                return "-";
-            }
-            bytes += part;
-        }
-        return ByteSize.format(bytes);
+    /** Null if a device's part is unknown. */
+    private static @Nullable Long sum(Schemas.Node node, Table.Cell<Schemas.Device, Long> bytes) {
+        List<Long> parts = node.devices().stream().map(bytes::of).toList();
+        return parts.contains(null) ? null : parts.stream().mapToLong(part -> part).sum();
     }
 
     public static String node(Schemas.Node node) {
@@ -234,23 +218,20 @@ public final class StatusText {
         text.format("groups", "leads %s, member of %s", node.primaries(), node.replicas());
         text.add("volumes", "owns " + node.volumes());
         text.append(left(node) + "\n");
-        Table table =
-                new Table(
-                        "DEVICE", "USED", "CAPACITY", "FILE SYSTEM USED", "FREE", "CLASS", "STATE");
-        for (Schemas.Device device : node.devices()) {
-            table.row(
-                    device.id(),
-                    size(List.of(device), true),
-                    size(List.of(device), false),
-                    size(device.fileSystemUsedBytes()),
-                    size(device.fileSystemFreeBytes()),
-                    Objects.requireNonNullElse(device.deviceClass(), "-"),
-                    deviceState(device)
-                            + (device.indexDirectory() == null
-                                    ? ""
-                                    : ", index in " + device.indexDirectory()));
-        }
+        var table =
+                Table.of(node.devices())
+                        .column("DEVICE", Schemas.Device::id)
+                        .size("USED", Schemas.Device::usedBytes)
+                        .size("CAPACITY", Schemas.Device::capacityBytes)
+                        .size("FILE SYSTEM USED", Schemas.Device::fileSystemUsedBytes)
+                        .size("FREE", Schemas.Device::fileSystemFreeBytes)
+                        .column("CLASS", Schemas.Device::deviceClass)
+                        .column("STATE", device -> deviceState(device) + index(device));
         return text + table.render() + DiskText.table(node.devices());
+    }
+
+    private static String index(Schemas.Device device) {
+        return device.indexDirectory() == null ? "" : ", index in " + device.indexDirectory();
     }
 
     private static String link(Schemas.DataLink link) {
@@ -279,7 +260,9 @@ public final class StatusText {
         } else if (isEmpty) {
             text.add("to go", "nothing: it is empty, and can be stopped and removed");
         } else {
-            String rest = (hasFragments ? "fragments, " : "") + size(node.devices(), true);
+            String rest =
+                    (hasFragments ? "fragments, " : "")
+                            + size(sum(node, Schemas.Device::usedBytes));
             text.format(
                     "to go",
                     "%s groups, %s volumes, %s still on its devices",
@@ -315,19 +298,15 @@ public final class StatusText {
     }
 
     public static String volumes(List<Schemas.Volume> volumes) {
-        Table table =
-                new Table("VOLUME", "SIZE", "HEALTH", "OWNER", "POOL", "CHUNKS", "ATTACHED BY");
-        for (Schemas.Volume volume : volumes) {
-            table.row(
-                    volume.name(),
-                    ByteSize.format(volume.bytes()),
-                    word(volume.health()),
-                    "node " + volume.owner(),
-                    volume.pool(),
-                    volume.chunks(),
-                    attachedBy(volume));
-        }
-        return table.render();
+        return Table.of(volumes)
+                .column("VOLUME", Schemas.Volume::name)
+                .size("SIZE", Schemas.Volume::bytes)
+                .column("HEALTH", volume -> word(volume.health()))
+                .column("OWNER", volume -> "node " + volume.owner())
+                .column("POOL", Schemas.Volume::pool)
+                .column("CHUNKS", Schemas.Volume::chunks)
+                .column("ATTACHED BY", StatusText::attachedBy)
+                .render();
     }
 
     private static String attachedBy(Schemas.Volume volume) {
@@ -375,26 +354,28 @@ public final class StatusText {
                 "no, by %s; see 'ashlar volume clear-protection'",
                 volume.writeProtectedBy());
         text.format("chunks", "%s of %s", volume.chunks(), size((long) volume.chunkBytes()));
-        Table table = new Table("NODE", "PRIMARY OF CHUNKS", "SHARE");
-        volume.primaries()
-                .forEach((node, chunks) -> {
-                    double percent = 100.0 * chunks / volume.chunks();
-                    table.row(node, chunks, String.format(Locale.ROOT, "%.1f %%", percent));
-                });
-        text.append("\n" + table.render());
-        if (!volume.mappings().isEmpty()) {
-            text.append("\n" + mappings(volume.mappings()));
-        }
-        if (reservations != null && !reservations.registrants().isEmpty()) {
-            text.append("\n" + registrants(reservations.registrants()));
-        }
-        return text.toString();
+        var primaries =
+                Table.of(volume.primaries().entrySet())
+                        .column("NODE", Map.Entry::getKey)
+                        .column("PRIMARY OF CHUNKS", Map.Entry::getValue)
+                        .column("SHARE", each -> percent(each.getValue(), volume.chunks()));
+        return text
+                + "\n"
+                + primaries.render()
+                + mappings(volume.mappings()).asParagraph()
+                + (reservations == null ? "" : registrants(reservations.registrants()));
+    }
+
+    private static String percent(long part, long whole) {
+        return Words.decimal(100.0 * part / whole, 1) + " %";
     }
 
     private static String registrants(List<Schemas.Registrant> registrants) {
-        Table table = new Table("REGISTERED", "BY NODE", "KEY");
-        registrants.forEach(each -> table.row(each.initiatorPort(), each.node(), each.key()));
-        return table.render();
+        return Table.of(registrants)
+                .column("REGISTERED", Schemas.Registrant::initiatorPort)
+                .column("BY NODE", Schemas.Registrant::node)
+                .column("KEY", Schemas.Registrant::key)
+                .asParagraph();
     }
 
     private static String reserved(Schemas.Reservations reservations) {
@@ -411,15 +392,16 @@ public final class StatusText {
                         : ", by " + holder.initiatorPort() + " by node " + holder.node());
     }
 
-    static String mappings(List<Schemas.Mapping> mappings) {
-        Table table = new Table("HOST", "VOLUME", "LUN", "GROUP");
-        mappings.forEach(m ->
-                table.row(
-                        m.host(),
-                        m.volume(),
-                        m.lun() + mode(m.readOnly(), m.exclusive()),
-                        m.group() == null ? "-" : m.group()));
-        return table.render();
+    private static Table<Schemas.Mapping> mappings(List<Schemas.Mapping> mappings) {
+        return Table.of(mappings)
+                .column("HOST", Schemas.Mapping::host)
+                .column("VOLUME", Schemas.Mapping::volume)
+                .column("LUN", StatusText::lun)
+                .column("GROUP", Schemas.Mapping::group);
+    }
+
+    private static String lun(Schemas.Mapping mapping) {
+        return mapping.lun() + mode(mapping.readOnly(), mapping.exclusive());
     }
 
     /** Follows a mapping's LUN; empty for the default mode. */
@@ -429,26 +411,15 @@ public final class StatusText {
     }
 
     public static String pools(List<Schemas.Pool> pools) {
-        Table table =
-                new Table(
-                        "POOL",
-                        "GROUPS",
-                        "REPLICAS",
-                        "IN SYNC MIN",
-                        "COMPRESSION",
-                        "VOLUMES",
-                        "LIMITS");
-        for (Schemas.Pool pool : pools) {
-            table.row(
-                    pool.name(),
-                    pool.placementGroups(),
-                    pool.replicas(),
-                    pool.inSyncMin(),
-                    pool.compression(),
-                    pool.volumes(),
-                    VolumeText.qos(pool.qos()));
-        }
-        return table.render()
+        return Table.of(pools)
+                        .column("POOL", Schemas.Pool::name)
+                        .column("GROUPS", Schemas.Pool::placementGroups)
+                        .column("REPLICAS", Schemas.Pool::replicas)
+                        .column("IN SYNC MIN", Schemas.Pool::inSyncMin)
+                        .column("COMPRESSION", Schemas.Pool::compression)
+                        .column("VOLUMES", Schemas.Pool::volumes)
+                        .column("LIMITS", pool -> VolumeText.qos(pool.qos()))
+                        .render()
                 + pools.stream()
                         .map(pool -> layout(pool) + coding(pool) + latency(pool))
                         .collect(Collectors.joining());
@@ -504,21 +475,15 @@ public final class StatusText {
     }
 
     public static String hosts(List<Schemas.Host> hosts) {
-        Table table = new Table("HOST", "CHAP", "VOLUMES");
-        for (Schemas.Host host : hosts) {
-            table.row(
-                    host.name() + (Boolean.TRUE.equals(host.fenced()) ? " (fenced)" : ""),
-                    chap(host.chap()),
-                    host.mappings().stream()
-                            .map(m ->
-                                    m.volume()
-                                            + " (LUN "
-                                            + m.lun()
-                                            + mode(m.readOnly(), m.exclusive())
-                                            + ")")
-                            .collect(Collectors.joining(", ")));
-        }
-        return table.render();
+        return Table.of(hosts)
+                .column(
+                        "HOST",
+                        h -> h.name() + (Boolean.TRUE.equals(h.fenced()) ? " (fenced)" : ""))
+                .column("CHAP", h -> chap(h.chap()))
+                .column(
+                        "VOLUMES",
+                        h -> Words.list(h.mappings(), m -> m.volume() + " (LUN " + lun(m) + ")"))
+                .render();
     }
 
     public static String host(Schemas.Host host) {
@@ -536,7 +501,7 @@ public final class StatusText {
                         : "\nNVMe  " + String.join(", ", host.nqns()))
                 + nvmeKeys(host)
                 + "\n\n"
-                + mappings(host.mappings());
+                + mappings(host.mappings()).render();
     }
 
     private static String nvmeKeys(Schemas.Host host) {

@@ -1,72 +1,79 @@
 package io.ashlar.cli.text;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** A text table: a heading row, two spaces between columns, no borders. */
-public final class Table {
-    private final List<List<String>> rows = new ArrayList<>();
-
-    public Table(String... headings) {
-        rows.add(List.of(headings));
+/**
+ * A text table with a row for each item: a heading row, two spaces between columns, no borders. A
+ * missing value is shown as a dash.
+ */
+public final class Table<T> {
+    /** An item's value in one column. */
+    public interface Cell<T, V> {
+        @Nullable V of(T item);
     }
 
-    public Table row(Object... cells) {
-        List<String> row = new ArrayList<>();
-        for (Object cell : cells) {
-            row.add(String.valueOf(cell));
-        }
-        rows.add(row);
+    private final List<T> items;
+
+    /** Each has its heading, and then a cell for each item. */
+    private final List<List<String>> columns = new ArrayList<>();
+
+    private Table(Collection<T> items) {
+        this.items = List.copyOf(items);
+    }
+
+    public static <T> Table<T> of(Collection<T> items) {
+        return new Table<>(items);
+    }
+
+    public Table<T> column(String heading, Cell<T, Object> cell) {
+        List<String> column = new ArrayList<>(List.of(heading));
+        items.forEach(item -> column.add(Objects.toString(cell.of(item), "-")));
+        columns.add(column);
         return this;
+    }
+
+    /** Adds a column of sizes in bytes. */
+    public Table<T> size(String heading, Cell<T, Long> bytes) {
+        return column(heading, item -> Words.size(bytes.of(item)));
     }
 
     /** Renders within a width: drops the expendable columns in order, then truncates lines. */
     public String render(int width, List<String> expendable) {
-        Table narrow = this;
         for (String heading : expendable) {
-            if (narrow.width() > width) {
-                narrow = narrow.without(heading);
+            if (render().lines().anyMatch(line -> line.length() > width)) {
+                columns.removeIf(column -> column.getFirst().equals(heading));
             }
         }
-        return Terminal.cut(narrow.render(), width);
+        return Terminal.cut(render(), width);
     }
 
-    private int width() {
-        return render().lines().mapToInt(String::length).max().orElse(0);
+    /** Returns the text instead, if there are no items. */
+    public String renderOr(String empty) {
+        return items.isEmpty() ? empty : render();
     }
 
-    /** A copy without the columns that have this heading. */
-    private Table without(String heading) {
-        List<String> headings = rows.getFirst();
-        Table less = new Table();
-        less.rows.clear();
-        for (List<String> row : rows) {
-            less.rows.add(
-                    IntStream.range(0, row.size())
-                            .filter(i -> !headings.get(i).equals(heading))
-                            .mapToObj(row::get)
-                            .toList());
-        }
-        return less;
+    /** The table after a blank line; nothing if there are no items. */
+    public String asParagraph() {
+        return items.isEmpty() ? "" : "\n" + render();
     }
 
     public String render() {
-        int columns = rows.getFirst().size();
-        int[] widths = new int[columns];
-        for (List<String> row : rows) {
-            for (int i = 0; i < columns; i++) {
-                widths[i] = Math.max(widths[i], row.get(i).length());
+        var lines = Stream.generate(StringBuilder::new).limit(items.size() + 1L).toList();
+        for (List<String> column : columns) {
+            int width = column.stream().mapToInt(String::length).max().orElseThrow();
+            for (int row = 0; row < column.size(); row++) {
+                String cell = column.get(row);
+                lines.get(row).append(cell).repeat(" ", width + 2 - cell.length());
             }
         }
-        StringBuilder text = new StringBuilder();
-        for (List<String> row : rows) {
-            StringBuilder line = new StringBuilder();
-            for (int i = 0; i < columns; i++) {
-                line.append(row.get(i)).repeat(" ", widths[i] + 2 - row.get(i).length());
-            }
-            text.append(line.toString().stripTrailing()).append('\n');
-        }
-        return text.toString();
+        return lines.stream()
+                .map(line -> line.toString().stripTrailing() + "\n")
+                .collect(Collectors.joining());
     }
 }

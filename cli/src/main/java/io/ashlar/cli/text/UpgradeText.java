@@ -1,11 +1,12 @@
 package io.ashlar.cli.text;
 
+import static io.ashlar.cli.text.Words.nodes;
+
 import io.ashlar.api.Schemas;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Software and format versions as text. */
 public final class UpgradeText {
@@ -33,15 +34,16 @@ public final class UpgradeText {
     }
 
     public static String status(Schemas.Upgrade upgrade) {
-        Table table = new Table("NODE", "STATE", "SOFTWARE", "FORMATS");
-        for (Schemas.NodeBuild node : upgrade.nodes()) {
-            Schemas.Build build = node.build();
-            table.row(
-                    node.node(),
-                    node.up() ? "up" : "down",
-                    build == null ? "-" : build.software(),
-                    build == null ? "-" : range(build));
-        }
+        var table =
+                Table.of(upgrade.nodes())
+                        .column("NODE", Schemas.NodeBuild::node)
+                        .column("STATE", node -> node.up() ? "up" : "down")
+                        .column(
+                                "SOFTWARE",
+                                node -> node.build() == null ? null : node.build().software())
+                        .column(
+                                "FORMATS",
+                                node -> node.build() == null ? null : range(node.build()));
         return active(upgrade.formats()) + "upgrade   " + phase(upgrade) + "\n\n" + table.render();
     }
 
@@ -81,11 +83,5 @@ public final class UpgradeText {
         return build.oldestFormat() == build.newestFormat()
                 ? Integer.toString(build.newestFormat())
                 : build.oldestFormat() + " to " + build.newestFormat();
-    }
-
-    private static String nodes(List<Integer> ids) {
-        return ids.stream()
-                .map(String::valueOf)
-                .collect(Collectors.joining(", ", ids.size() == 1 ? "node " : "nodes ", ""));
     }
 }

@@ -24,11 +24,10 @@ public final class VolumeText {
     }
 
     public static String labels(Map<String, String> labels) {
-        return labels.isEmpty()
-                ? "-"
-                : labels.entrySet().stream()
+        return names(
+                labels.entrySet().stream()
                         .map(label -> label.getKey() + "=" + label.getValue())
-                        .collect(Collectors.joining(" "));
+                        .toList());
     }
 
     /** The clause "; it is mapped to ..."; empty if the volume is not mapped. */
@@ -52,63 +51,57 @@ public final class VolumeText {
     }
 
     public static String snapshots(List<Schemas.Snapshot> snapshots) {
-        Table table = new Table("SNAPSHOT", "SIZE", "OWN", "TAKEN", "PROTECTED", "CLONES");
-        for (Schemas.Snapshot snapshot : snapshots) {
-            table.row(
-                    snapshot.volume() + "@" + snapshot.name(),
-                    ByteSize.format(snapshot.bytes()),
-                    snapshot.ownBytes() == null ? "-" : ByteSize.format(snapshot.ownBytes()),
-                    snapshot.created(),
-                    protection(snapshot),
-                    snapshot.clones().isEmpty() ? "-" : String.join(" ", snapshot.clones()));
-        }
-        return table.render();
+        return Table.of(snapshots)
+                .column("SNAPSHOT", snapshot -> snapshot.volume() + "@" + snapshot.name())
+                .size("SIZE", Schemas.Snapshot::bytes)
+                .size("OWN", Schemas.Snapshot::ownBytes)
+                .column("TAKEN", Schemas.Snapshot::created)
+                .column("PROTECTED", VolumeText::protection)
+                .column("CLONES", snapshot -> names(snapshot.clones()))
+                .render();
     }
 
     public static String schedules(List<Schemas.Schedule> schedules) {
-        Table table = new Table("SCHEDULE", "VOLUMES", "EVERY", "AT", "KEEPS", "NEXT");
-        for (Schemas.Schedule schedule : schedules) {
-            table.row(
-                    schedule.name(),
-                    schedule.volumes().isEmpty() ? "-" : String.join(" ", schedule.volumes()),
-                    TimeSpan.format(schedule.everySeconds()),
-                    "+" + TimeSpan.format(schedule.atSeconds()),
-                    schedule.keep()
-                            + (schedule.lockSeconds() == null
-                                    ? ""
-                                    : ", locked " + TimeSpan.format(schedule.lockSeconds())),
-                    schedule.next());
-        }
-        return table.render();
+        return Table.of(schedules)
+                .column("SCHEDULE", Schemas.Schedule::name)
+                .column("VOLUMES", schedule -> names(schedule.volumes()))
+                .column("EVERY", schedule -> TimeSpan.format(schedule.everySeconds()))
+                .column("AT", schedule -> "+" + TimeSpan.format(schedule.atSeconds()))
+                .column("KEEPS", VolumeText::retention)
+                .column("NEXT", Schemas.Schedule::next)
+                .render();
+    }
+
+    private static String retention(Schemas.Schedule schedule) {
+        Long lock = schedule.lockSeconds();
+        return schedule.keep() + (lock == null ? "" : ", locked " + TimeSpan.format(lock));
+    }
+
+    private static String names(List<String> names) {
+        return names.isEmpty() ? "-" : String.join(" ", names);
     }
 
     public static String deleted(List<Schemas.DeletedVolume> volumes) {
-        Table table = new Table("VOLUME", "FORMER NAME", "POOL", "DELETED", "SNAPSHOTS", "CLONES");
-        for (Schemas.DeletedVolume volume : volumes) {
-            table.row(
-                    "id:" + volume.identity(),
-                    volume.name(),
-                    volume.pool(),
-                    volume.deleted(),
-                    volume.snapshots().size(),
-                    volume.clones().isEmpty() ? "-" : String.join(" ", volume.clones()));
-        }
-        return table.render();
+        return Table.of(volumes)
+                .column("VOLUME", volume -> "id:" + volume.identity())
+                .column("FORMER NAME", Schemas.DeletedVolume::name)
+                .column("POOL", Schemas.DeletedVolume::pool)
+                .column("DELETED", Schemas.DeletedVolume::deleted)
+                .column("SNAPSHOTS", volume -> volume.snapshots().size())
+                .column("CLONES", volume -> names(volume.clones()))
+                .render();
     }
 
     public static String trash(List<Schemas.TrashedVolume> volumes) {
-        Table table = new Table("ID", "VOLUME", "SIZE", "POOL", "LABELS", "DELETED", "KEPT UNTIL");
-        for (Schemas.TrashedVolume volume : volumes) {
-            table.row(
-                    volume.id(),
-                    volume.name(),
-                    ByteSize.format(volume.bytes()),
-                    volume.pool(),
-                    labels(volume.labels()),
-                    volume.deleted(),
-                    volume.until());
-        }
-        return table.render();
+        return Table.of(volumes)
+                .column("ID", Schemas.TrashedVolume::id)
+                .column("VOLUME", Schemas.TrashedVolume::name)
+                .size("SIZE", Schemas.TrashedVolume::bytes)
+                .column("POOL", Schemas.TrashedVolume::pool)
+                .column("LABELS", volume -> labels(volume.labels()))
+                .column("DELETED", Schemas.TrashedVolume::deleted)
+                .column("KEPT UNTIL", Schemas.TrashedVolume::until)
+                .render();
     }
 
     public static String qos(Schemas.@Nullable Qos limits) {

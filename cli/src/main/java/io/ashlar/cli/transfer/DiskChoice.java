@@ -2,7 +2,6 @@ package io.ashlar.cli.transfer;
 
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.Table;
-import io.ashlar.common.ByteSize;
 import java.util.List;
 
 /** Applies {@code --disk} and {@code --all-disks} to the disks of an OVA. */
@@ -42,15 +41,13 @@ final class DiskChoice {
     }
 
     private static String table(List<OvfDescriptor.Disk> disks) {
-        Table table = new Table("NUMBER", "ID", "SIZE", "FILE");
-        for (OvfDescriptor.Disk disk : disks) {
-            table.row(
-                    disk.number(),
-                    OvaException.printable(disk.id()),
-                    ByteSize.format(disk.bytes()),
-                    OvaException.printable(file(disk)));
-        }
-        return table.render().stripTrailing();
+        return Table.of(disks)
+                .column("NUMBER", OvfDescriptor.Disk::number)
+                .column("ID", disk -> OvaException.printable(disk.id()))
+                .size("SIZE", OvfDescriptor.Disk::bytes)
+                .column("FILE", disk -> OvaException.printable(file(disk)))
+                .render()
+                .stripTrailing();
     }
 
     private static String file(OvfDescriptor.Disk disk) {

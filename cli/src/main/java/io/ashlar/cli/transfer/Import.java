@@ -6,6 +6,7 @@ import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.Progress;
+import io.ashlar.cli.text.Words;
 import io.ashlar.common.Reason;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.data.Payload;
@@ -27,7 +28,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -391,9 +391,7 @@ final class Import {
             String hosts =
                     volume.anyHostLun() != null
                             ? "any host"
-                            : volume.mappings().stream()
-                                    .map(Schemas.Mapping::host)
-                                    .collect(Collectors.joining(", "));
+                            : Words.list(volume.mappings(), Schemas.Mapping::host);
             String what =
                     "keep the hosts of volume %s (%s) from using it until the import is over"
                             .formatted(wanted.volume(), hosts);
