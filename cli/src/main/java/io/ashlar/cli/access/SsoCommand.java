@@ -2,7 +2,8 @@ package io.ashlar.cli.access;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Action;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.SecretFile;
 import io.ashlar.cli.common.TextFile;
@@ -108,10 +109,10 @@ public final class SsoCommand {
             name = "delete",
             description =
                     "Delete the settings, which turns single sign-on off. Sessions last until they expire, or 'ashlar token revoke' ends them.")
-    void delete(@Mixin Connection connection, @Mixin Confirmation confirmation) {
+    void delete(@Mixin ConfirmingConnection connection) {
         // It destroys no data, and has never asked.
-        var action = new Confirmation.Action("turn single sign-on off", false).askingIf(false);
-        confirmation.change(connection, action, Api.deleteSso(), "single sign-on is off\n");
+        var action = Action.of("turn single sign-on off").askingIf(false);
+        connection.change(action, Api.deleteSso(), "single sign-on is off\n");
     }
 
     private static String text(Schemas.SsoSettings settings) {

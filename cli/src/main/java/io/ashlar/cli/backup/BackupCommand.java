@@ -2,8 +2,9 @@ package io.ashlar.cli.backup;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.client.Reply;
 import io.ashlar.cli.common.CliException;
@@ -129,8 +130,7 @@ public final class BackupCommand {
                 "The newest backup of a series can be deleted only with the series. Delete a series' policy first."
             })
     void delete(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(index = "0", paramLabel = "REPOSITORY", description = "The repository.")
                     String repository,
             @Parameters(
@@ -150,18 +150,15 @@ public final class BackupCommand {
                         ? Api.deleteBackupSeries(repository, id, isForced)
                         : Api.deleteVolumeBackup(repository, id, isForced);
         new CleanupRequest(connection, call)
-                .send(
-                        confirmation,
-                        ids ->
-                                new Confirmation.Action(
-                                        isSeries
-                                                ? "delete series "
-                                                        + id
-                                                        + " with its "
-                                                        + ids.size()
-                                                        + " backups"
-                                                : "delete backup " + id,
-                                        true));
+                .send(ids ->
+                        Action.deleting(
+                                isSeries
+                                        ? "delete series "
+                                                + id
+                                                + " with its "
+                                                + ids.size()
+                                                + " backups"
+                                        : "delete backup " + id));
     }
 
     @Command(
@@ -171,22 +168,19 @@ public final class BackupCommand {
                 "Applies the policies' retention without the one-day grace period, and deletes unreferenced objects."
             })
     void prune(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "REPOSITORY", description = "The repository.")
                     String repository) {
         new CleanupRequest(connection, Api.pruneBackupRepository(repository))
-                .send(
-                        confirmation,
-                        ids ->
-                                new Confirmation.Action(
+                .send(ids ->
+                        Action.of(
                                         "prune repository "
                                                 + repository
                                                 + (ids.isEmpty()
                                                         ? ""
                                                         : ", and delete the backups "
-                                                                + String.join(", ", ids)),
-                                        !ids.isEmpty()));
+                                                                + String.join(", ", ids)))
+                                .deletingIf(!ids.isEmpty()));
     }
 
     @Command(

@@ -2,8 +2,8 @@ package io.ashlar.cli.backup;
 
 import io.ashlar.api.Call;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.Confirmation;
-import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.Action;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Reply;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.ByteSize;
@@ -14,19 +14,19 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /** A request that deletes backups. It is repeated until the node has completed it. */
-record CleanupRequest(Connection connection, Call<Schemas.BackupCleanup> call) {
+record CleanupRequest(ConfirmingConnection connection, Call<Schemas.BackupCleanup> call) {
     /**
      * @param what describes the action, given the backups that it would delete
      */
-    void send(Confirmation confirmation, Function<List<String>, Confirmation.Action> what) {
-        if (confirmation.showsAction()) {
+    void send(Function<List<String>, Action> what) {
+        if (connection.confirmation().showsAction()) {
             var trial = complete(call.dryRun());
-            Confirmation.Action action = what.apply(trial.value().deleted());
-            if (confirmation.isDryRun()) {
-                connection.print(trial, _ -> Confirmation.would(action));
+            Action action = what.apply(trial.value().deleted());
+            if (!connection
+                    .confirmation()
+                    .proceeds(action, would -> connection.print(trial, _ -> would))) {
                 return;
             }
-            confirmation.confirm(action);
         }
         var reply = complete(call);
         connection.print(

@@ -2,7 +2,8 @@ package io.ashlar.cli.backup;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Action;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.TimeSpan;
 import java.util.ArrayList;
@@ -130,8 +131,7 @@ final class PolicyCommand {
                 "Settings that are not given stay as they are. Asks for confirmation if this removes volumes, or keeps fewer backups."
             })
     void set(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Mixin WaitOption wait,
             @Mixin Settings settings,
             @Parameters(index = "0", paramLabel = "NAME", description = "The policy.") String name,
@@ -144,11 +144,12 @@ final class PolicyCommand {
                                     "The volumes, separated by commas; all are captured at the same point in time. '' to use only --label and --project.")
                     @Nullable List<String> volumes) {
         Schemas.SetBackupPolicy wanted = settings.request(connection, volumes);
-        Optional<Confirmation.Action> loss =
-                confirmation.showsAction() ? loss(connection, name, wanted) : Optional.empty();
-        var action =
-                loss.orElse(new Confirmation.Action("set policy " + name, false).askingIf(false));
-        if (!confirmation.proceeds(connection, action, Api.setBackupPolicy(name, wanted))) {
+        Optional<Action> loss =
+                connection.confirmation().showsAction()
+                        ? loss(connection, name, wanted)
+                        : Optional.empty();
+        var action = loss.orElse(Action.of("set policy " + name).askingIf(false));
+        if (!connection.proceeds(action, Api.setBackupPolicy(name, wanted))) {
             return;
         }
         var reply = connection.send(Api.setBackupPolicy(name, wanted));
@@ -160,7 +161,7 @@ final class PolicyCommand {
     }
 
     /** What a change of an existing policy gives up. */
-    private static Optional<Confirmation.Action> loss(
+    private static Optional<Action> loss(
             Connection connection, String name, Schemas.SetBackupPolicy wanted) {
         for (var before : connection.call(Api.listBackupPolicies())) {
             if (before.name().equals(name)) {
@@ -179,7 +180,7 @@ final class PolicyCommand {
                                         ? ""
                                         : ", stop backing up " + String.join(", ", removed))
                                 + (keepsFewer ? ", and keep fewer backups after the next one" : "");
-                return Optional.of(new Confirmation.Action(what, keepsFewer))
+                return Optional.of(Action.of(what).deletingIf(keepsFewer))
                         .filter(_ -> keepsFewer || !removed.isEmpty());
             }
         }
@@ -188,12 +189,10 @@ final class PolicyCommand {
 
     @Command(name = "delete", description = "Delete a policy; its backups are kept.")
     void delete(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "NAME", description = "The policy.") String name) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action("delete policy " + name, false),
+        connection.change(
+                Action.of("delete policy " + name),
                 Api.deleteBackupPolicy(name),
                 "policy " + name + " deleted; its backups stay in the repository\n");
     }

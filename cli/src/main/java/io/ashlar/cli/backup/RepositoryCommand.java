@@ -3,7 +3,8 @@ package io.ashlar.cli.backup;
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.backup.store.StoreLocation;
-import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Action;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.PrintableText;
@@ -118,16 +119,13 @@ final class RepositoryCommand {
             name = "delete",
             description = "Delete a repository from this cluster; its backups are kept.")
     void delete(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "NAME", description = "The repository.") String name) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action(
+        connection.change(
+                Action.of(
                         "delete repository "
                                 + name
-                                + "; its backups can then be read only with its key file",
-                        false),
+                                + "; its backups can then be read only with its key file"),
                 Api.removeBackupRepository(name),
                 "repository " + name + " deleted; its backups stay\n");
     }

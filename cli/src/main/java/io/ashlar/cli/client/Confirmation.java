@@ -1,9 +1,9 @@
 package io.ashlar.cli.client;
 
-import io.ashlar.api.Call;
 import io.ashlar.cli.common.CliException;
 import java.io.Console;
-import java.util.function.Function;
+import java.util.Locale;
+import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
 /**
@@ -11,24 +11,6 @@ import picocli.CommandLine.Option;
  * they proceed, unless they delete data.
  */
 public final class Confirmation {
-    /**
-     * A destructive action.
-     *
-     * @param what completes "this would ..."
-     * @param deletes whether it deletes data, now or later
-     * @param asks false if only a dry run shows it
-     */
-    public record Action(String what, boolean deletes, boolean asks) {
-        public Action(String what, boolean deletes) {
-            this(what, deletes, true);
-        }
-
-        /** For a command that is destructive only with some arguments. */
-        public Action askingIf(boolean isDestructive) {
-            return new Action(what, deletes, isDestructive);
-        }
-    }
-
     @Option(
             names = {"-y", "--yes"},
             description = "Do not ask for confirmation.")
@@ -37,24 +19,14 @@ public final class Confirmation {
     @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
     private boolean dryRun;
 
-    /** Sends a change after confirmation, or as a dry run, and prints the result. */
-    public <T> void change(
-            Connection connection, Action action, Call<T> call, Function<T, String> done) {
-        if (proceeds(connection, action, call)) {
-            connection.print(call, done);
-        }
-    }
-
-    public void change(Connection connection, Action action, Call<?> call, String done) {
-        if (proceeds(connection, action, call)) {
-            connection.print(call, done);
-        }
-    }
-
-    /** Returns true when the change is confirmed. A dry run is sent and printed here instead. */
-    public boolean proceeds(Connection connection, Action action, Call<?> call) {
+    /**
+     * Returns true when the action is confirmed.
+     *
+     * @param onDryRun prints the text that says what would be done
+     */
+    public boolean proceeds(Action action, Consumer<String> onDryRun) {
         if (dryRun) {
-            connection.print(call.dryRun(), would(action));
+            onDryRun.accept(action.would());
         } else {
             confirm(action);
         }
@@ -68,10 +40,6 @@ public final class Confirmation {
 
     public boolean isDryRun() {
         return dryRun;
-    }
-
-    public static String would(Action action) {
-        return "nothing was changed; this would " + action.what() + "\n";
     }
 
     /**
@@ -93,7 +61,7 @@ public final class Confirmation {
             return;
         }
         String answer = console.readLine("This will %s. Continue? [y/N] ", action.what());
-        if (answer == null || !answer.strip().toLowerCase(java.util.Locale.ROOT).startsWith("y")) {
+        if (answer == null || !answer.strip().toLowerCase(Locale.ROOT).startsWith("y")) {
             throw CliException.failed("not done");
         }
     }

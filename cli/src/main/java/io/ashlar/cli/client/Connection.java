@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** The options of every command that calls the API. */
-public final class Connection {
+public class Connection {
     public enum Output {
         table,
         json,

@@ -2,8 +2,9 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
 import java.nio.file.Path;
@@ -88,8 +89,7 @@ public final class DeviceCommand {
                             + " mount a new disk first if the old one is broken. The new device"
                             + " is filled from the other replicas.")
     void replace(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "NODE", description = "The node's id.") int node,
             @Parameters(paramLabel = "DEVICE", arity = "0..1", description = DEVICE_HELP)
                     @Nullable UUID device,
@@ -106,15 +106,12 @@ public final class DeviceCommand {
                     boolean force) {
         var request = new Schemas.ReplaceDevice(force);
         if (device != null && index == null) {
-            confirmation.change(
-                    connection,
-                    new Confirmation.Action(
-                            "set aside what is left on device " + device + " of node " + node,
-                            false),
+            connection.change(
+                    Action.of("set aside what is left on device " + device + " of node " + node),
                     Api.replaceDevice(node, device, request),
                     result -> replaced(node, result));
         } else if (device == null && index != null) {
-            replaceAll(connection, confirmation, node, index, request);
+            replaceAll(connection, node, index, request);
         } else {
             throw connection.usage("give either DEVICE or --index");
         }
@@ -122,11 +119,7 @@ public final class DeviceCommand {
 
     /** Replaces none unless all may be replaced. */
     private static void replaceAll(
-            Connection connection,
-            Confirmation confirmation,
-            int node,
-            Path index,
-            Schemas.ReplaceDevice request) {
+            ConfirmingConnection connection, int node, Path index, Schemas.ReplaceDevice request) {
         ClusterClient client = connection.client();
         List<UUID> devices =
                 client.call(Api.showNode(node)).devices().stream()
@@ -143,15 +136,13 @@ public final class DeviceCommand {
                             .formatted(node, index, node));
         }
         devices.forEach(each -> client.send(Api.replaceDevice(node, each, request).dryRun()));
-        var action =
-                new Confirmation.Action(
-                        "format the devices %s of node %s".formatted(devices, node), false);
+        var action = Action.of("format the devices %s of node %s".formatted(devices, node));
         ArrayNode results = JsonNodeFactory.instance.arrayNode();
-        if (confirmation.isDryRun()) {
-            connection.print(results, () -> Confirmation.would(action));
+        if (!connection
+                .confirmation()
+                .proceeds(action, would -> connection.print(results, () -> would))) {
             return;
         }
-        confirmation.confirm(action);
         devices.forEach(
                 each -> results.add(client.send(Api.replaceDevice(node, each, request)).json()));
         connection.print(

@@ -3,7 +3,8 @@ package io.ashlar.cli.commands;
 import io.ashlar.api.Api;
 import io.ashlar.api.Call;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Action;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.SecretFile;
 import io.ashlar.cli.text.StatusText;
@@ -335,12 +336,10 @@ public final class HostCommand {
                 "The command returns when none of the host's I/O can take effect any more, through any node. Its reservations are kept."
             })
     void fence(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action("take all volumes away from host " + host, false),
+        connection.change(
+                Action.of("take all volumes away from host " + host),
                 Api.fenceHost(host),
                 "host " + host + " is fenced\n");
     }
@@ -354,12 +353,10 @@ public final class HostCommand {
 
     @Command(name = "delete", description = "Delete a host that has no mappings, and its secrets.")
     void delete(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action("delete host " + host + " and its secrets", false),
+        connection.change(
+                Action.of("delete host " + host + " and its secrets"),
                 Api.deleteHost(host),
                 "host " + host + " deleted\n");
     }

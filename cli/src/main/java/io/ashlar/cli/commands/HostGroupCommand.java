@@ -2,7 +2,8 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Action;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.text.HostGroupText;
 import picocli.CommandLine.Command;
@@ -56,15 +57,12 @@ public final class HostGroupCommand {
             name = "remove",
             description = "Remove a host from a group; it loses access to the group's volumes.")
     void remove(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "GROUP", description = "The group.") String group,
             @Parameters(paramLabel = "HOST", description = "The host's initiator name.")
                     String host) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action(
-                        "take from host " + host + " what it sees by group " + group, false),
+        connection.change(
+                Action.of("take from host " + host + " what it sees by group " + group),
                 Api.leaveHostGroup(group, host),
                 host + " is not in host group " + group + " any more\n");
     }
@@ -73,12 +71,10 @@ public final class HostGroupCommand {
             name = "delete",
             description = "Delete a group that has no mappings; its hosts are kept.")
     void delete(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "GROUP", description = "Its name.") String group) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action("forget host group " + group, false),
+        connection.change(
+                Action.of("forget host group " + group),
                 Api.deleteHostGroup(group),
                 "host group " + group + " deleted\n");
     }

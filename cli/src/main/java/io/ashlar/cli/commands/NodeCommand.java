@@ -2,7 +2,8 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Action;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.setup.EnrollCommand;
@@ -226,18 +227,15 @@ public final class NodeCommand {
 
     @Command(name = "remove", description = "Remove an empty, stopped node from the cluster.")
     void remove(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "NODE", description = "Its id.") int node,
             @Option(
                             names = "--accept-data-loss",
                             description = "Give up its fragments, even if they cannot be rebuilt.")
                     boolean acceptsDataLoss) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action(
-                        "forget node " + node + (acceptsDataLoss ? " and its fragments" : ""),
-                        acceptsDataLoss),
+        connection.change(
+                Action.of("forget node " + node + (acceptsDataLoss ? " and its fragments" : ""))
+                        .deletingIf(acceptsDataLoss),
                 Api.removeNode(node, acceptsDataLoss),
                 "node " + node + " removed\n");
     }

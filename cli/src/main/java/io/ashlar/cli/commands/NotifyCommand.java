@@ -2,7 +2,8 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Action;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.SecretFile;
 import io.ashlar.cli.common.TextFile;
@@ -150,12 +151,10 @@ public final class NotifyCommand {
 
     @Command(name = "delete", description = "Delete a channel.")
     void delete(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "NAME", description = "The channel.") String name) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action("delete channel " + name, false),
+        connection.change(
+                Action.of("delete channel " + name),
                 Api.deleteChannel(name),
                 "channel " + name + " deleted\n");
     }

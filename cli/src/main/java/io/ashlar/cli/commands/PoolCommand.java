@@ -2,7 +2,8 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Action;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.StatusText;
@@ -155,8 +156,7 @@ public final class PoolCommand {
                 "Compression applies to future writes; existing data stays readable. Replicas are added or removed, and data is encoded or decoded, in the background."
             })
     void set(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "NAME", description = "The pool.") String name,
             @Mixin Changes changes) {
         Schemas.PoolSettings settings = changes.request(connection);
@@ -167,9 +167,8 @@ public final class PoolCommand {
                 deletes
                         ? "reduce pool " + name + " from " + present + " replicas to " + replicas
                         : "change pool " + name;
-        confirmation.change(
-                connection,
-                new Confirmation.Action(what, deletes).askingIf(deletes),
+        connection.change(
+                Action.of(what).deletingIf(deletes).askingIf(deletes),
                 Api.setPool(name, settings),
                 pool -> StatusText.pools(List.of(pool)));
     }
@@ -182,12 +181,10 @@ public final class PoolCommand {
                         + " deleted."
             })
     void delete(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "NAME", description = "The pool.") String name) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action("delete pool " + name, true),
+        connection.change(
+                Action.deleting("delete pool " + name),
                 Api.deletePool(name),
                 "pool " + name + " deleted\n");
     }

@@ -2,7 +2,8 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Action;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.text.Table;
@@ -180,12 +181,10 @@ public final class ProjectCommand {
 
     @Command(name = "delete", description = "Delete a project that has nothing in it.")
     void delete(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "PROJECT", description = "Its name.") String project) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action("delete project " + project, false),
+        connection.change(
+                Action.of("delete project " + project),
                 Api.deleteProject(project),
                 "project " + project + " deleted\n");
     }

@@ -2,8 +2,9 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.setup.RecoveryStartCommand;
@@ -86,11 +87,9 @@ public final class RecoveryCommand {
                 "End a recovery, once no volume is held.",
                 "Until then no space is freed, the trash is kept, and snapshot schedules pause. Afterwards, chunks that belong to no volume or snapshot are deleted."
             })
-    void finish(@Mixin Connection connection, @Mixin Confirmation confirmation) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action(
-                        "delete all chunks that belong to no volume or snapshot", true),
+    void finish(@Mixin ConfirmingConnection connection) {
+        connection.change(
+                Action.deleting("delete all chunks that belong to no volume or snapshot"),
                 Api.finishRecovery(),
                 RecoveryCommand::text);
     }

@@ -2,8 +2,8 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.Confirmation;
-import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.Action;
+import io.ashlar.cli.client.ConfirmingConnection;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -39,9 +39,7 @@ final class RewindCommand implements Callable<Integer> {
                     .parseDefaulting(ChronoField.OFFSET_SECONDS, 0)
                     .toFormatter(Locale.ROOT);
 
-    @Mixin private Connection connection;
-
-    @Mixin private Confirmation confirmation;
+    @Mixin private ConfirmingConnection connection;
 
     @Parameters(paramLabel = "NAME", description = "The volume.")
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -59,15 +57,13 @@ final class RewindCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Instant time = time();
-        confirmation.change(
-                connection,
-                new Confirmation.Action(
+        connection.change(
+                Action.deleting(
                         "roll volume "
                                 + name
                                 + " back to its newest snapshot up to "
                                 + time
-                                + ", even if hosts are using it",
-                        true),
+                                + ", even if hosts are using it"),
                 Api.rewind(name, new Schemas.Rewind(time.toString())),
                 done ->
                         "volume "

@@ -3,7 +3,8 @@ package io.ashlar.cli.commands;
 import io.ashlar.api.Api;
 import io.ashlar.api.Call;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Action;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.text.VolumeText;
@@ -33,8 +34,7 @@ final class ScheduleCommand {
                         + " fewer snapshots than exist."
             })
     void set(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(index = "0", paramLabel = "NAME", description = "The schedule.")
                     String name,
             @Parameters(
@@ -82,11 +82,11 @@ final class ScheduleCommand {
                         connection.optionalSeconds(lock));
         var call = Api.setSchedule(name, wanted);
         Losses losses =
-                confirmation.showsAction() ? Losses.of(connection, name, call) : Losses.NONE;
-        var action =
-                new Confirmation.Action("set schedule " + name + losses, losses.snapshots() > 0);
-        confirmation.change(
-                connection,
+                connection.confirmation().showsAction()
+                        ? Losses.of(connection, name, call)
+                        : Losses.NONE;
+        var action = Action.of("set schedule " + name + losses).deletingIf(losses.snapshots() > 0);
+        connection.change(
                 action.askingIf(!losses.equals(Losses.NONE)),
                 call,
                 set -> "schedule " + name + " takes its next snapshot at " + set.next() + "\n");
@@ -137,12 +137,10 @@ final class ScheduleCommand {
 
     @Command(name = "delete", description = "Delete a schedule; its snapshots are kept.")
     void delete(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "NAME", description = "The schedule.") String name) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action("delete schedule " + name, false),
+        connection.change(
+                Action.of("delete schedule " + name),
                 Api.deleteSchedule(name),
                 "schedule " + name + " deleted; its snapshots stay\n");
     }

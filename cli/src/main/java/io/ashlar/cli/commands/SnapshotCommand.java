@@ -2,7 +2,8 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Action;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.client.RetryingClient;
 import io.ashlar.cli.client.SnapshotName;
@@ -233,17 +234,15 @@ public final class SnapshotCommand {
                 "A protected snapshot cannot be deleted; one that has clones needs --defer."
             })
     void delete(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which,
             @Option(
                             names = "--defer",
                             description =
                                     "Delete it even if it has clones; they keep the data that they share with it.")
                     boolean defer) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action("delete snapshot " + which + " permanently", true),
+        connection.change(
+                Action.deleting("delete snapshot " + which + " permanently"),
                 Api.deleteSnapshot(which.volume(), which.name(), defer),
                 "snapshot " + which + " deleted\n");
     }
@@ -257,8 +256,7 @@ public final class SnapshotCommand {
                         + " contents to change."
             })
     void rollback(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = LABEL, description = "The snapshot to roll back to.")
                     SnapshotName which,
             @Option(
@@ -272,16 +270,14 @@ public final class SnapshotCommand {
                             names = "--discard",
                             description = "Discard the current contents instead of keeping them.")
                     boolean discard) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action(
+        connection.change(
+                Action.deleting(
                         "roll volume "
                                 + which.volume()
                                 + " back to snapshot "
                                 + which.name()
                                 + (discard ? " and discard its contents" : "")
-                                + ", even if hosts are using it",
-                        true),
+                                + ", even if hosts are using it"),
                 Api.rollBack(
                         which.volume(),
                         which.name(),

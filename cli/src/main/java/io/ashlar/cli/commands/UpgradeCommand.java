@@ -1,7 +1,8 @@
 package io.ashlar.cli.commands;
 
 import io.ashlar.api.Api;
-import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Action;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.text.UpgradeText;
 import io.ashlar.common.FormatVersion;
@@ -34,12 +35,9 @@ public final class UpgradeCommand {
                 "Activate the newest format version. Nodes cannot be downgraded afterwards.",
                 "Refused while a node, up or down, last ran software that does not support it."
             })
-    void finalizeUpgrade(@Mixin Connection connection, @Mixin Confirmation confirmation) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action(
-                        "activate the newest format version, after which there is no downgrade",
-                        false),
+    void finalizeUpgrade(@Mixin ConfirmingConnection connection) {
+        connection.change(
+                Action.of("activate the newest format version, after which there is no downgrade"),
                 Api.finalizeUpgrade(),
                 UpgradeText::finalized);
     }

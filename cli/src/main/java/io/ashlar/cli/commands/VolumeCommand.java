@@ -4,7 +4,8 @@ import io.ashlar.api.Api;
 import io.ashlar.api.Call;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.backup.LiveImportCommand;
-import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Action;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.client.SnapshotName;
 import io.ashlar.cli.export.ExportCommand;
@@ -256,7 +257,7 @@ public final class VolumeCommand {
                         + " that has data beyond the new end is left unchanged."
             })
     void resize(
-            @Mixin Connection connection,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name,
             @Option(
                             names = {"-s", "--size"},
@@ -275,8 +276,7 @@ public final class VolumeCommand {
                             description =
                                     "With --shrink: do not check for data beyond the new end; it"
                                             + " is lost, except in snapshots.")
-                    boolean discardData,
-            @Mixin Confirmation confirmation) {
+                    boolean discardData) {
         String size = sizeOption != null ? sizeOption : formerSize;
         if (size == null || (sizeOption != null && formerSize != null)) {
             throw connection.usage("give the new size once, with --size");
@@ -293,9 +293,8 @@ public final class VolumeCommand {
                         + " "
                         + size
                         + (discardData ? ", and discard its data beyond that size" : "");
-        confirmation.change(
-                connection,
-                new Confirmation.Action(what, discardData).askingIf(shrink),
+        connection.change(
+                Action.of(what).deletingIf(discardData).askingIf(shrink),
                 Api.resizeVolume(name, request),
                 volume -> resized(name, volume.bytes()));
     }
@@ -359,8 +358,7 @@ public final class VolumeCommand {
                         + " cluster show' shows the retention time."
             })
     void delete(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "NAME", description = "Its name.") String name,
             @Option(names = "--now", description = "Delete its data immediately and permanently.")
                     boolean now,
@@ -373,15 +371,16 @@ public final class VolumeCommand {
                             description =
                                     "Delete it permanently even if it has snapshots or clones; they stay usable.")
                     boolean defer) {
-        boolean isFinal = now || defer || (confirmation.showsAction() && !hasTrash(connection));
-        confirmation.change(
-                connection,
-                new Confirmation.Action(
+        boolean isFinal =
+                now || defer || (connection.confirmation().showsAction() && !hasTrash(connection));
+        connection.change(
+                Action.deleting(
                         "delete volume "
                                 + name
                                 + (isFinal ? " with all its contents, permanently" : "")
-                                + (confirmation.showsAction() ? seenBy(connection, name) : ""),
-                        true),
+                                + (connection.confirmation().showsAction()
+                                        ? seenBy(connection, name)
+                                        : "")),
                 Api.deleteVolume(name, now, defer, ifUnmapped),
                 "volume " + name + " deleted\n");
     }
@@ -441,13 +440,10 @@ public final class VolumeCommand {
             name = "purge",
             description = "Permanently delete a volume in the trash, before it expires.")
     void purge(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "VOLUME", description = "Its name or id.") String volume) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action(
-                        "delete the contents of volume " + volume + " permanently", true),
+        connection.change(
+                Action.deleting("delete the contents of volume " + volume + " permanently"),
                 Api.purgeVolume(volume),
                 "volume " + volume + " is deleted permanently\n");
     }
@@ -491,14 +487,10 @@ public final class VolumeCommand {
                 "Use this for hosts that are permanently gone: others can write immediately."
             })
     void clearReservations(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action(
-                        "let others write to volume " + name + ", regardless of its reservation",
-                        false),
+        connection.change(
+                Action.of("let others write to volume " + name + ", regardless of its reservation"),
                 Api.clearReservations(name),
                 "volume " + name + " has no reservation\n");
     }
@@ -510,16 +502,13 @@ public final class VolumeCommand {
                 "Use this if that host is gone, or no longer knows that it set the protection."
             })
     void clearProtection(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action(
+        connection.change(
+                Action.of(
                         "let hosts write to volume "
                                 + name
-                                + ", although a host has write-protected it",
-                        false),
+                                + ", although a host has write-protected it"),
                 Api.clearWriteProtection(name),
                 "hosts can write to volume " + name + "\n");
     }
@@ -617,8 +606,7 @@ public final class VolumeCommand {
             name = "unmap",
             description = "Unmap a volume from a host, from a host group, or from every host.")
     void unmap(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name,
             @Parameters(
                             paramLabel = "HOST",
@@ -635,9 +623,8 @@ public final class VolumeCommand {
                             description = "Every host, if the volume is mapped to every host.")
                     boolean anyHost) {
         String viewer = viewer(connection, host, group, anyHost);
-        confirmation.change(
-                connection,
-                new Confirmation.Action("take volume " + name + " away from " + viewer, false),
+        connection.change(
+                Action.of("take volume " + name + " away from " + viewer),
                 host != null
                         ? Api.unmapVolume(host, name)
                         : group != null

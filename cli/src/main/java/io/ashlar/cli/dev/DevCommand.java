@@ -1,6 +1,7 @@
 package io.ashlar.cli.dev;
 
 import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.StatusText;
@@ -413,12 +414,10 @@ public final class DevCommand implements Runnable {
         if (node.process().isPresent()) {
             throw CliException.failed("node " + number + " runs; stop or kill it first");
         }
-        var deed = new Confirmation.Action("delete all data of node " + number, false);
-        if (confirmation.isDryRun()) {
-            say(Confirmation.would(deed).strip());
+        var deed = Action.of("delete all data of node " + number);
+        if (!confirmation.proceeds(deed, would -> say(would.strip()))) {
             return;
         }
-        confirmation.confirm(deed);
         try {
             node.wipe();
         } catch (IOException e) {

@@ -3,7 +3,8 @@ package io.ashlar.cli.mirror;
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.MirrorStatus;
-import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Action;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.Words;
@@ -65,8 +66,7 @@ public final class MirrorCommand {
                 "Its volumes are copied together, as of one moment. Settings that are not given stay as they are."
             })
     void set(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Mixin Settings settings,
             @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.") String name,
             @Parameters(
@@ -85,7 +85,7 @@ public final class MirrorCommand {
                         null,
                         settings.snapshots);
         List<String> removed =
-                volumes != null && confirmation.showsAction()
+                volumes != null && connection.confirmation().showsAction()
                         ? removed(connection, name, volumes)
                         : List.of();
         String what =
@@ -94,8 +94,8 @@ public final class MirrorCommand {
                         + (removed.isEmpty()
                                 ? ""
                                 : ", and stop mirroring " + String.join(", ", removed));
-        var action = new Confirmation.Action(what, true).askingIf(!removed.isEmpty());
-        confirmation.change(connection, action, Api.setMirror(name, wanted), MirrorText::details);
+        var action = Action.deleting(what).askingIf(!removed.isEmpty());
+        connection.change(action, Api.setMirror(name, wanted), MirrorText::details);
     }
 
     private static List<String> removed(Connection connection, String name, List<String> kept) {
@@ -168,25 +168,17 @@ public final class MirrorCommand {
                 "On the source, make the peer the source without losing a write.",
                 "Stop the hosts first: they lose the volumes at once. The mirror then runs in the other direction."
             })
-    void failover(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
-            @Mixin MirrorSelection selection) {
-        selection.run(
-                connection,
-                confirmation,
-                name -> failOver(connection, confirmation, name),
-                PeerMirrors::failOver);
+    void failover(@Mixin ConfirmingConnection connection, @Mixin MirrorSelection selection) {
+        selection.run(connection, name -> failOver(connection, name), PeerMirrors::failOver);
     }
 
-    private static void failOver(Connection connection, Confirmation confirmation, String name) {
+    private static void failOver(ConfirmingConnection connection, String name) {
         var action =
-                new Confirmation.Action(
+                Action.of(
                         "take the volumes of mirror "
                                 + name
-                                + " from this cluster's hosts, and make the peer the source",
-                        false);
-        if (confirmation.proceeds(connection, action, Api.failOverMirror(name))) {
+                                + " from this cluster's hosts, and make the peer the source");
+        if (connection.proceeds(action, Api.failOverMirror(name))) {
             connection.send(Api.failOverMirror(name));
             connection.print(
                     MirrorWait.forFailover(connection, name),
@@ -201,8 +193,7 @@ public final class MirrorCommand {
                 "On a destination this needs --force, and writes after the recovery point are missing. It also undoes an unfinished failover."
             })
     void promote(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Mixin MirrorSelection selection,
             @Option(
                             names = "--force",
@@ -210,22 +201,18 @@ public final class MirrorCommand {
                     boolean isForced) {
         selection.run(
                 connection,
-                confirmation,
-                name -> promoteOne(connection, confirmation, name, isForced),
+                name -> promoteOne(connection, name, isForced),
                 all -> all.promote(isForced));
     }
 
-    private static void promoteOne(
-            Connection connection, Confirmation confirmation, String name, boolean isForced) {
+    private static void promoteOne(ConfirmingConnection connection, String name, boolean isForced) {
         MirrorStatus before = connection.call(Api.showMirror(name));
-        confirmation.change(
-                connection,
-                new Confirmation.Action(
+        connection.change(
+                Action.of(
                         "serve the volumes of mirror "
                                 + name
                                 + " from this cluster"
-                                + (isForced ? MirrorText.asOf(before) : ""),
-                        false),
+                                + (isForced ? MirrorText.asOf(before) : "")),
                 Api.promoteMirror(name, isForced),
                 after -> MirrorText.promoted(before, after, isForced));
     }
@@ -249,25 +236,16 @@ public final class MirrorCommand {
                 "After a split brain, replace this cluster's data by the peer's.",
                 "The present contents are kept as snapshots. Only changes since the last common point are copied."
             })
-    void resync(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
-            @Mixin MirrorSelection selection) {
-        selection.run(
-                connection,
-                confirmation,
-                name -> resyncOne(connection, confirmation, name),
-                PeerMirrors::resync);
+    void resync(@Mixin ConfirmingConnection connection, @Mixin MirrorSelection selection) {
+        selection.run(connection, name -> resyncOne(connection, name), PeerMirrors::resync);
     }
 
-    private static void resyncOne(Connection connection, Confirmation confirmation, String name) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action(
+    private static void resyncOne(ConfirmingConnection connection, String name) {
+        connection.change(
+                Action.deleting(
                         "take the volumes of mirror "
                                 + name
-                                + " from this cluster's hosts, keep their contents as snapshots, and replace them by the peer's",
-                        true),
+                                + " from this cluster's hosts, keep their contents as snapshots, and replace them by the peer's"),
                 Api.resyncMirror(name),
                 MirrorText.resynced(name));
     }
@@ -333,15 +311,12 @@ public final class MirrorCommand {
             name = "delete",
             description = "Delete this cluster's side of a mirror; its volumes are kept.")
     void delete(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.") String name,
             @Option(names = "--force", description = "On a destination: let hosts use the copies.")
                     boolean isForced) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action(
-                        "delete mirror " + name + "; a new one starts with a full copy", false),
+        connection.change(
+                Action.of("delete mirror " + name + "; a new one starts with a full copy"),
                 Api.deleteMirror(name, isForced),
                 "mirror " + name + " deleted on this cluster; its volumes stay\n");
     }

@@ -1,7 +1,6 @@
 package io.ashlar.cli.mirror;
 
-import io.ashlar.cli.client.Confirmation;
-import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.ConfirmingConnection;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -18,15 +17,11 @@ final class MirrorSelection {
             description = "Instead of one mirror, all that have this peer.")
     private @Nullable String peer;
 
-    void run(
-            Connection connection,
-            Confirmation confirmation,
-            Consumer<String> one,
-            Consumer<PeerMirrors> all) {
+    void run(ConfirmingConnection connection, Consumer<String> one, Consumer<PeerMirrors> all) {
         if (name != null && peer == null) {
             one.accept(name);
         } else if (name == null && peer != null) {
-            all.accept(new PeerMirrors(connection, confirmation, peer));
+            all.accept(new PeerMirrors(connection, peer));
         } else {
             throw connection.usage("give either the NAME of a mirror or --peer");
         }

@@ -2,7 +2,8 @@ package io.ashlar.cli.mirror;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Action;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.SecretFile;
 import java.util.List;
@@ -84,17 +85,15 @@ final class PeerCommand {
 
     @Command(name = "delete", description = "Delete a peer, and revoke its token.")
     void delete(
-            @Mixin Connection connection,
-            @Mixin Confirmation confirmation,
+            @Mixin ConfirmingConnection connection,
             @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
             @Option(
                             names = "--force",
                             description =
                                     "Even if mirrors use it; they continue when it is paired again.")
                     boolean isForced) {
-        confirmation.change(
-                connection,
-                new Confirmation.Action("delete peer " + name, false),
+        connection.change(
+                Action.of("delete peer " + name),
                 Api.removeMirrorPeer(name, isForced),
                 "peer " + name + " deleted\n");
     }

@@ -3,9 +3,9 @@ package io.ashlar.cli.mirror;
 import io.ashlar.api.Api;
 import io.ashlar.api.Call;
 import io.ashlar.api.Schemas.MirrorStatus;
+import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.client.Confirmation;
-import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.Words;
 import java.util.LinkedHashMap;
@@ -23,16 +23,14 @@ import tools.jackson.databind.node.JsonNodeFactory;
  * alone, so a command that was interrupted can be repeated.
  */
 final class PeerMirrors {
-    private final Connection connection;
-    private final Confirmation confirmation;
+    private final ConfirmingConnection connection;
     private final String peer;
     private final List<MirrorStatus> mirrors;
     private final StringBuilder done = new StringBuilder();
     private final SequencedMap<String, String> failures = new LinkedHashMap<>();
 
-    PeerMirrors(Connection connection, Confirmation confirmation, String peer) {
+    PeerMirrors(ConfirmingConnection connection, String peer) {
         this.connection = connection;
-        this.confirmation = confirmation;
         this.peer = peer;
         mirrors =
                 list().valueStream()
@@ -122,7 +120,7 @@ final class PeerMirrors {
             String what,
             boolean deletes,
             BiFunction<MirrorStatus, MirrorStatus, String> text) {
-        if (confirmation.isDryRun()) {
+        if (connection.confirmation().isDryRun()) {
             forEach(names, name -> connection.send(call.apply(name).dryRun()));
             if (!failures.isEmpty()) {
                 throw failed("this would fail for these mirrors");
@@ -146,21 +144,18 @@ final class PeerMirrors {
     /** Returns false after a dry run. */
     private boolean isConfirmed(List<String> names, String what, boolean deletes) {
         var action =
-                new Confirmation.Action(
-                        what.formatted(
-                                names.isEmpty()
-                                        ? "no mirror"
-                                        : (names.size() == 1 ? "mirror " : "mirrors ")
-                                                + String.join(", ", names)),
-                        deletes);
-        if (confirmation.isDryRun()) {
-            connection.print(list(), () -> Confirmation.would(action));
-            return false;
-        }
-        if (!names.isEmpty()) {
-            confirmation.confirm(action);
-        }
-        return true;
+                Action.of(
+                                what.formatted(
+                                        names.isEmpty()
+                                                ? "no mirror"
+                                                : (names.size() == 1 ? "mirror " : "mirrors ")
+                                                        + String.join(", ", names)))
+                        .deletingIf(deletes);
+        return connection
+                .confirmation()
+                .proceeds(
+                        action.askingIf(!names.isEmpty()),
+                        would -> connection.print(list(), () -> would));
     }
 
     private void forEach(List<String> names, Consumer<String> step) {

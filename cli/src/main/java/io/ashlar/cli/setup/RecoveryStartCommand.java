@@ -1,5 +1,6 @@
 package io.ashlar.cli.setup;
 
+import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.Confirmation;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -52,19 +53,14 @@ public final class RecoveryStartCommand implements Runnable {
         RecoveryProcess process = new RecoveryProcess(config.file, spec.commandLine());
         PrintWriter out = spec.commandLine().getOut();
         var deed =
-                new Confirmation.Action(
-                        "make this node the only voter, and refuse all others until they rejoin",
-                        true);
+                Action.deleting(
+                        "make this node the only voter, and refuse all others until they rejoin");
         if (confirmation.showsAction()) {
             process.run(arguments(true), true);
             out.println();
-            if (confirmation.isDryRun()) {
-                out.print(Confirmation.would(deed));
-                out.flush();
+            if (!confirmation.proceeds(deed, would -> out.println(would.strip()))) {
                 return;
             }
-            out.flush();
-            confirmation.confirm(deed);
         }
         process.run(arguments(false), !confirmation.showsAction());
         out.printf(

@@ -2,6 +2,7 @@ package io.ashlar.cli.transfer;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.common.CliException;
@@ -395,7 +396,7 @@ final class Import {
             String what =
                     "keep the hosts of volume %s (%s) from using it until the import is over"
                             .formatted(wanted.volume(), hosts);
-            confirmation.confirm(new Confirmation.Action(what, true));
+            confirmation.confirm(Action.deleting(what));
         }
     }
 }

@@ -2,9 +2,9 @@ package io.ashlar.cli.transfer;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.client.Confirmation;
-import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.ByteSize;
 import java.nio.file.Path;
@@ -30,9 +30,7 @@ import picocli.CommandLine.Spec;
 public final class ImportCommand implements Runnable {
     @Spec private CommandSpec spec;
 
-    @Mixin private Connection connection;
-
-    @Mixin private Confirmation confirmation;
+    @Mixin private ConfirmingConnection connection;
 
     @Parameters(
             index = "0",
@@ -129,7 +127,11 @@ public final class ImportCommand implements Runnable {
                         volume, pool, bytes(), resume, encrypted, plain, zeroRest, disk, allDisks,
                         typed);
         var job =
-                new Import(connection.client(), spec.commandLine().getErr(), confirmation, wanted);
+                new Import(
+                        connection.client(),
+                        spec.commandLine().getErr(),
+                        connection.confirmation(),
+                        wanted);
         Import.Result result =
                 file.equals("-") ? job.fromPipe(System.in) : job.fromFile(Path.of(file));
         connection.print(result.answer(), result::text);
@@ -156,9 +158,8 @@ public final class ImportCommand implements Runnable {
                                 isNew
                                         ? ", and delete the volume, which was created for it"
                                         : "; the volume reverts to its previous contents");
-        confirmation.change(
-                connection,
-                new Confirmation.Action(what, true),
+        connection.change(
+                Action.deleting(what),
                 Api.cancelImport(name),
                 "the import into volume "
                         + name

@@ -2,8 +2,8 @@ package io.ashlar.cli.transfer;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.RetryingClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.Progress;
@@ -57,7 +57,7 @@ record ImportTarget(ClusterClient client, PrintWriter err, String volume) {
                                 + volume
                                 + ", and bring it up to snapshot "
                                 + request.snapshot();
-        return new Import.Result(answer, Confirmation.would(new Confirmation.Action(what, false)));
+        return new Import.Result(answer, Action.of(what).would());
     }
 
     /** Repeats the request until the volume is ready; an increment's base is compared first. */

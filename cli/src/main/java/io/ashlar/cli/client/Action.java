@@ -1,0 +1,32 @@
+package io.ashlar.cli.client;
+
+/**
+ * A destructive action, which needs a {@link Confirmation}.
+ *
+ * @param what completes "this would ..."
+ * @param deletes whether it deletes data, now or later
+ * @param asks false if only a dry run shows it
+ */
+public record Action(String what, boolean deletes, boolean asks) {
+    public static Action of(String what) {
+        return new Action(what, false, true);
+    }
+
+    public static Action deleting(String what) {
+        return of(what).deletingIf(true);
+    }
+
+    public Action deletingIf(boolean losesData) {
+        return new Action(what, losesData, asks);
+    }
+
+    /** For a command that is destructive only with some arguments. */
+    public Action askingIf(boolean isDestructive) {
+        return new Action(what, deletes, isDestructive);
+    }
+
+    /** The output of a dry run. */
+    public String would() {
+        return "nothing was changed; this would " + what + "\n";
+    }
+}
