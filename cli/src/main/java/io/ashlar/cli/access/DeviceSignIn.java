@@ -29,9 +29,8 @@ public final class DeviceSignIn {
     public static String run(ClusterClient client, @Nullable String project, PrintWriter out) {
         var begun = client.call(Api.beginSsoOnDevice());
         out.printf(
-                        "open %s and confirm the code %s%n",
-                        PrintableText.escape(begun.url()), PrintableText.escape(begun.userCode()))
-                .flush();
+                "open %s and confirm the code %s%n",
+                PrintableText.escape(begun.url()), PrintableText.escape(begun.userCode()));
         var request =
                 new Schemas.CompleteSso(begun.deviceSecret(), null, null, null, null, project);
         long interval = Math.max(1, begun.intervalSeconds());
@@ -48,7 +47,7 @@ public final class DeviceSignIn {
                 } else if (!e.hasApiCode("authorization_pending")
                         && !reported.equals(e.getMessage())) {
                     reported = String.valueOf(e.getMessage());
-                    out.printf("still trying: %s%n", PrintableText.escape(reported)).flush();
+                    out.printf("still trying: %s%n", PrintableText.escape(reported));
                 }
             }
         }

@@ -15,6 +15,7 @@ import io.ashlar.backup.format.RepositoryKey;
 import io.ashlar.backup.store.StorageException;
 import io.ashlar.backup.store.StoreLocation;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Invocation;
 import io.ashlar.cli.common.OutputFiles;
 import io.ashlar.cli.common.PrivateFile;
 import io.ashlar.cli.text.Progress;
@@ -41,10 +42,8 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code ashlar backup extract}. */
 @Command(
@@ -61,7 +60,7 @@ final class ExtractCommand implements Runnable {
 
     private record Piece(long offset, Future<byte[]> data) {}
 
-    @Spec private CommandSpec spec;
+    @Mixin private Invocation invocation;
 
     @Mixin private final LocationOptions options = new LocationOptions();
 
@@ -116,14 +115,8 @@ final class ExtractCommand implements Runnable {
         }
     }
 
-    private void print(String text) {
-        spec.commandLine().getOut().print(text);
-        spec.commandLine().getOut().flush();
-    }
-
     private void warn(String text) {
-        spec.commandLine().getErr().println("ashlar: warning: " + PrintableText.escape(text));
-        spec.commandLine().getErr().flush();
+        invocation.warn(PrintableText.escape(text));
     }
 
     private void list(Repository repository) {
@@ -134,7 +127,7 @@ final class ExtractCommand implements Runnable {
                 warn("series " + Backup.id(series.id()) + ": " + problem.getMessage());
             }
         }
-        print(
+        invocation.write(
                 BackupText.backups(
                         Catalog.backups(all).stream()
                                 .map(backup ->
@@ -158,7 +151,7 @@ final class ExtractCommand implements Runnable {
         series.pins().tryToAdd(backup.run(), System.currentTimeMillis());
         SalvagingImage salvaged = new SalvagingImage(image);
         try {
-            print(
+            invocation.write(
                     "backup "
                             + backup.id()
                             + " is in "
@@ -173,7 +166,7 @@ final class ExtractCommand implements Runnable {
         }
         List<SalvagingImage.Range> damage = salvaged.damage();
         if (!damage.isEmpty()) {
-            print(
+            invocation.write(
                     Table.of(damage)
                             .column("DAMAGED OFFSET", SalvagingImage.Range::offset)
                             .column("BYTES", SalvagingImage.Range::length)
@@ -190,7 +183,7 @@ final class ExtractCommand implements Runnable {
     /** Returns a summary of the transfer. */
     private String save(Image image, Path target) {
         Path part = target.resolveSibling(target.getFileName() + ".part");
-        var progress = new Progress(spec.commandLine().getErr(), 0, image.bytes());
+        var progress = new Progress(invocation.err(), 0, image.bytes());
         ExecutorService readers =
                 Executors.newFixedThreadPool(READS_MAX, Thread.ofPlatform().daemon().factory());
         try {

@@ -1,10 +1,10 @@
 package io.ashlar.cli.client;
 
 import io.ashlar.api.Call;
+import io.ashlar.cli.common.Invocation;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.common.Yaml;
 import io.ashlar.common.ByteSize;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Stack;
@@ -15,20 +15,15 @@ import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** The options of every command that calls the API. */
-public class Connection {
+public class Connection extends Invocation {
     public enum Output {
         table,
         json,
         yaml
     }
-
-    @Spec(Spec.Target.MIXEE)
-    private CommandSpec spec;
 
     @Option(
             names = "--api",
@@ -86,24 +81,6 @@ public class Connection {
         return output;
     }
 
-    public PrintWriter out() {
-        return spec.commandLine().getOut();
-    }
-
-    public PrintWriter err() {
-        return spec.commandLine().getErr();
-    }
-
-    public void warn(String warning) {
-        PrintWriter err = err();
-        err.println("ashlar: warning: " + warning);
-        err.flush();
-    }
-
-    public ParameterException usage(String message) {
-        return new ParameterException(spec.commandLine(), message);
-    }
-
     /** Sends the call, and returns its result. */
     public <T> T call(Call<T> call) {
         return client().call(call);
@@ -128,13 +105,12 @@ public class Connection {
 
     /** Prints the response as JSON or YAML, or the caller's text. */
     public void print(JsonNode json, Supplier<String> forPeople) {
-        out().print(
-                        switch (output) {
-                            case table -> forPeople.get();
-                            case json -> ClusterClient.pretty(json) + "\n";
-                            case yaml -> Yaml.of(json);
-                        });
-        out().flush();
+        write(
+                switch (output) {
+                    case table -> forPeople.get();
+                    case json -> ClusterClient.pretty(json) + "\n";
+                    case yaml -> Yaml.of(json);
+                });
     }
 
     public long seconds(String text) {

@@ -40,7 +40,6 @@ public final class ApiBatch {
                 threads.execute(() -> {
                     try {
                         out.println(answer(request));
-                        out.flush();
                     } finally {
                         slots.release();
                     }

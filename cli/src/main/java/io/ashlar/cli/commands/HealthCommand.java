@@ -11,10 +11,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code ashlar health}. Its exit codes are those of a Nagios plugin. */
 @Command(
@@ -30,8 +28,6 @@ public final class HealthCommand implements Callable<Integer> {
 
     private static final String SUBJECT_HELP =
             "Only for this subject, for example node/2; default: all subjects.";
-
-    @Spec private CommandSpec spec;
 
     @Mixin private Connection connection;
 
@@ -92,9 +88,9 @@ public final class HealthCommand implements Callable<Integer> {
      * cluster.
      */
     private void refuseOptionsBeforeVerb(Connection target) {
-        var misplaced = spec.commandLine().getParseResult().matchedOptions();
+        var misplaced = connection.givenOptions();
         if (!misplaced.isEmpty()) {
-            throw target.usage("write " + misplaced.getFirst().longestName() + " after the verb");
+            throw target.usage("write " + misplaced.getFirst() + " after the verb");
         }
     }
 }

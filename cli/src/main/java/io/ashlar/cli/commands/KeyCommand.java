@@ -4,6 +4,7 @@ import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Invocation;
 import io.ashlar.cli.setup.FileOwners;
 import io.ashlar.cli.text.Table;
 import io.ashlar.cli.text.Words;
@@ -12,24 +13,19 @@ import io.ashlar.common.crypt.KeyFile;
 import io.ashlar.common.crypt.KeyFileException;
 import io.ashlar.common.crypt.KeyId;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code ashlar key}. */
 @Command(
         name = "key",
         description = "Create, list and rotate the cluster keys, on which all encryption depends.")
 public final class KeyCommand {
-
-    @Spec private CommandSpec spec;
 
     @Command(
             name = "create",
@@ -41,6 +37,7 @@ public final class KeyCommand {
                         + " 'ashlar key rotate'."
             })
     void create(
+            @Mixin Invocation invocation,
             @Parameters(
                             paramLabel = "FILE",
                             arity = "0..1",
@@ -53,9 +50,9 @@ public final class KeyCommand {
             if (isNew) {
                 FileOwners.giveKeyFileToItsNode(file);
             }
-            PrintWriter out = spec.commandLine().getOut();
-            out.printf("%s %s key %s%n", file, isNew ? "made, with" : "has the newer", id);
-            out.flush();
+            invocation
+                    .out()
+                    .printf("%s %s key %s%n", file, isNew ? "made, with" : "has the newer", id);
         } catch (KeyFileException e) {
             throw CliException.failed(String.valueOf(e.getMessage()));
         } catch (IOException e) {

@@ -7,6 +7,7 @@ import io.ashlar.cli.client.Credentials;
 import io.ashlar.cli.client.Login;
 import io.ashlar.cli.client.Target;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Invocation;
 import io.ashlar.cli.common.SecretFile;
 import io.ashlar.common.Reason;
 import io.ashlar.security.ClusterTrust;
@@ -24,10 +25,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code ashlar login}. */
 @Command(
@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
                     + " 'ashlar token create' prints a token and the CA's fingerprint."
         })
 public final class LoginCommand implements Runnable {
-    @Spec private CommandSpec spec;
+    @Mixin private Invocation invocation;
 
     @Parameters(paramLabel = "ADDRESS", description = "Any node; the others are looked up.")
     private String address = "";
@@ -77,9 +77,7 @@ public final class LoginCommand implements Runnable {
                     "give either --token-file, or --sso with an optional --project");
         }
         String token =
-                isSso
-                        ? DeviceSignIn.run(client(trust, ""), project, spec.commandLine().getOut())
-                        : token();
+                isSso ? DeviceSignIn.run(client(trust, ""), project, invocation.out()) : token();
         ClusterClient client = client(trust, token);
         var nodes = client.call(Api.listNodes());
         String urls =
@@ -98,7 +96,7 @@ public final class LoginCommand implements Runnable {
                             + Reason.of(e)
                             + "; name another with ASHLAR_LOGIN");
         }
-        spec.commandLine().getOut().printf("logged in to %s; saved in %s%n", urls, file).flush();
+        invocation.out().printf("logged in to %s; saved in %s%n", urls, file);
     }
 
     private ClusterClient client(ClusterTrust trust, String token) {
@@ -147,14 +145,14 @@ public final class LoginCommand implements Runnable {
             name = "logout",
             description = "Delete the saved login. The token stays valid until it is revoked.")
     public static final class Logout implements Runnable {
-        @Spec private CommandSpec spec;
+        @Mixin private Invocation invocation;
 
         @Override
         public void run() {
             Path file = Login.file();
             try {
                 String result = Files.deleteIfExists(file) ? "deleted " : "there is no login in ";
-                spec.commandLine().getOut().printf("%s%s%n", result, file).flush();
+                invocation.out().printf("%s%s%n", result, file);
             } catch (IOException e) {
                 throw CliException.failed(file + " cannot be deleted: " + Reason.of(e));
             }

@@ -138,7 +138,6 @@ public final class TopCommand implements Callable<Integer> {
         var reply = connection.send(Api.listSlowestCommands((int) seconds, rows));
         if (isOtlp) {
             connection.out().println(OtlpSpans.of(reply.value().commands()));
-            connection.out().flush();
         } else {
             connection.print(reply, SlowestTable::of);
         }

@@ -4,21 +4,17 @@ import io.ashlar.api.Api;
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.common.Invocation;
 import io.ashlar.cli.text.UpgradeText;
 import io.ashlar.common.FormatVersion;
-import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code ashlar upgrade}. */
 @Command(
         name = "upgrade",
         description = "Show the nodes' versions, and finalize a rolling upgrade.")
 public final class UpgradeCommand {
-
-    @Spec private CommandSpec spec;
 
     @Command(
             name = "status",
@@ -46,9 +42,9 @@ public final class UpgradeCommand {
             name = "supported",
             description =
                     "Print the oldest and newest format version that this installation supports.")
-    void supported() {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(FormatVersion.OLDEST.number() + " " + FormatVersion.NEWEST.number());
-        out.flush();
+    void supported(@Mixin Invocation invocation) {
+        invocation
+                .out()
+                .println(FormatVersion.OLDEST.number() + " " + FormatVersion.NEWEST.number());
     }
 }

@@ -463,7 +463,6 @@ final class DevCluster {
             out.printf("  iscsi-inq %s%n", url);
         }
         out.println();
-        out.flush();
     }
 
     private static void printUrl(PrintWriter out, String url) {

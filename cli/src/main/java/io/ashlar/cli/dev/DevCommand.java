@@ -4,6 +4,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Invocation;
 import io.ashlar.cli.text.StatusText;
 import io.ashlar.cli.text.Terminal;
 import io.ashlar.common.ByteSize;
@@ -19,12 +20,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 
 /** {@code ashlar dev}. */
 @Command(
@@ -43,7 +41,7 @@ public final class DevCommand implements Runnable {
     /** Twice the reserve of a development cluster's device. */
     private static final long DEVICE_BYTES_MIN = 512L << 20;
 
-    @Spec private CommandSpec spec;
+    @Mixin private Invocation invocation;
 
     @Option(
             names = "--dir",
@@ -157,7 +155,7 @@ public final class DevCommand implements Runnable {
         checkOptions();
         checkNodeOptions();
         DevLayout layout = layoutOptions.layout(DevCluster.votersOf(nodes), devices);
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = invocation.out();
         DevCluster cluster;
         try {
             cluster = DevCluster.make(directory, nodes, address, portOffset, devices, deviceSize);
@@ -182,7 +180,6 @@ public final class DevCommand implements Runnable {
                                 + " ends it");
             }
             out.printf("Starting %s nodes in %s ...%n", nodes, directory);
-            out.flush();
             if (!detach) {
                 stopAtExit(directory, out);
             }
@@ -205,43 +202,41 @@ public final class DevCommand implements Runnable {
             out.printf(
                     "It keeps running. 'ashlar dev stop%s' ends it.%n",
                     isUsual ? "" : " --dir " + directory);
-            out.flush();
         } else {
             out.printf("Ctrl-C ends it.%n%n");
-            out.flush();
             watch(cluster, out);
         }
     }
 
     private void checkOptions() {
         if (nodes < 1 || nodes == 2 || nodes > 9) {
-            throw usage("--nodes " + nodes + ": give 1, or 3 to 9");
+            throw invocation.usage("--nodes " + nodes + ": give 1, or 3 to 9");
         }
         if (portOffset < 0 || portOffset > 65535 - DevSettings.NVME_DISCOVERY_PORT) {
-            throw usage("--port-offset " + portOffset + ": no port may be above 65535");
+            throw invocation.usage("--port-offset " + portOffset + ": no port may be above 65535");
         }
         if (devices < 1 || devices > 8) {
-            throw usage("--devices " + devices + ": give 1 to 8");
+            throw invocation.usage("--devices " + devices + ": give 1 to 8");
         }
         try {
             if (!deviceSize.isEmpty() && ByteSize.parse(deviceSize) < DEVICE_BYTES_MIN) {
-                throw usage(
+                throw invocation.usage(
                         "--device-size "
                                 + deviceSize
                                 + ": give at least "
                                 + ByteSize.format(DEVICE_BYTES_MIN));
             }
         } catch (IllegalArgumentException e) {
-            throw usage("--device-size: " + e.getMessage() + "; write for example 1GiB");
+            throw invocation.usage("--device-size: " + e.getMessage() + "; write for example 1GiB");
         }
         if (!compression.equals(UNCOMPRESSED) && !compression.equals("lz4")) {
-            throw usage("--compression " + compression + ": give lz4 or none");
+            throw invocation.usage("--compression " + compression + ": give lz4 or none");
         }
         if (transport != null && !transport.matches("tcp|ucx")) {
-            throw usage("--transport " + transport + ": give tcp or ucx");
+            throw invocation.usage("--transport " + transport + ": give tcp or ucx");
         }
         if (!isAddressForDevelopment(address)) {
-            throw usage(
+            throw invocation.usage(
                     "--address "
                             + address
                             + ": give one in 127.0.0.0/8, such as 127.0.1.1, or, in a network"
@@ -252,10 +247,11 @@ public final class DevCommand implements Runnable {
     /** Checks the options of every command that starts a node. */
     private void checkNodeOptions() {
         if (!heap.matches("[1-9][0-9]{0,6}[mMgG]")) {
-            throw usage("--heap " + heap + ": write for example 768m");
+            throw invocation.usage("--heap " + heap + ": write for example 768m");
         }
         if (eventLoops != null && (eventLoops < 1 || eventLoops > DevEventLoops.MAX)) {
-            throw usage("--event-loops " + eventLoops + ": give 1 to " + DevEventLoops.MAX);
+            throw invocation.usage(
+                    "--event-loops " + eventLoops + ": give 1 to " + DevEventLoops.MAX);
         }
     }
 
@@ -283,16 +279,11 @@ public final class DevCommand implements Runnable {
         }
     }
 
-    private ParameterException usage(String message) {
-        return new ParameterException(spec.commandLine(), message);
-    }
-
     /** Stops the nodes when this process exits. */
     private static void stopAtExit(Path directory, PrintWriter out) {
         Thread hook =
                 new Thread(() -> {
                     out.printf("%nStopping the nodes ...%n");
-                    out.flush();
                     DevCluster.existing(directory).stop(); // nodes may have been added since
                 });
         Runtime.getRuntime().addShutdownHook(hook);
@@ -466,15 +457,14 @@ public final class DevCommand implements Runnable {
                             defaultValue = "iscsi")
                     String protocol) {
         if (!protocol.matches("iscsi|nvme")) {
-            throw usage("--protocol " + protocol + ": give iscsi or nvme");
+            throw invocation.usage("--protocol " + protocol + ": give iscsi or nvme");
         }
         if (seconds < 1 || seconds > LOAD_SECONDS_MAX) {
-            throw usage("--seconds " + seconds + ": give 1 to " + LOAD_SECONDS_MAX);
+            throw invocation.usage("--seconds " + seconds + ": give 1 to " + LOAD_SECONDS_MAX);
         }
         DevCluster cluster = DevCluster.existing(directory);
         DevNode owner = number == null ? null : running(number);
-        new DevLoad(cluster, spec.commandLine().getOut(), protocol.equals("nvme"))
-                .run(owner, seconds);
+        new DevLoad(cluster, invocation.out(), protocol.equals("nvme")).run(owner, seconds);
     }
 
     private DevNode running(int number) {
@@ -486,8 +476,6 @@ public final class DevCommand implements Runnable {
     }
 
     private void say(String text) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(text);
-        out.flush();
+        invocation.out().println(text);
     }
 }

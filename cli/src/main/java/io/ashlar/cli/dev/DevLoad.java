@@ -97,7 +97,6 @@ final class DevLoad {
             client.send(Api.deleteVolume(volume, true, false, false));
         } catch (CliException e) {
             out.printf("volume %s is still there: %s%n", volume, e.getMessage());
-            out.flush();
         }
     }
 

@@ -258,7 +258,6 @@ final class Export {
                         + (isOwn
                                 ? ", or delete snapshot " + snapshot + ", which was taken for it"
                                 : ""));
-        err.flush();
     }
 
     /** A stream's snapshot is kept as the base of the next increment. */
@@ -345,7 +344,6 @@ final class Export {
                         "ashlar: "
                                 + part
                                 + " has too little data to resume, so the export starts over");
-                err.flush();
             }
             if (begun != null && named != null && !named.equals(begun.snapshot())) {
                 throw CliException.failed(
@@ -444,7 +442,6 @@ final class Export {
                             + " is encrypted, but "
                             + file
                             + " has its contents unencrypted; '--format stream' encrypts them");
-            err.flush();
         }
     }
 
@@ -492,7 +489,6 @@ final class Export {
                             + snapshot
                             + ", which was taken for the export, is still there: "
                             + e.getMessage());
-            err.flush();
         }
     }
 }

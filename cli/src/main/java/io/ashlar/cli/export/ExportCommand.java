@@ -8,10 +8,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code ashlar volume export}. */
 @Command(
@@ -32,8 +30,6 @@ public final class ExportCommand implements Runnable {
         /** For imports; see docs/export-format.md. */
         stream
     }
-
-    @Spec private CommandSpec spec;
 
     @Mixin private Connection connection;
 
@@ -83,7 +79,7 @@ public final class ExportCommand implements Runnable {
             throw connection.usage(
                     (resume ? "--resume" : "--format qcow2") + " needs a file, not '-'");
         }
-        PrintWriter err = spec.commandLine().getErr();
+        PrintWriter err = connection.err();
         var export = new Export(connection.client(), err, what, from, wanted, resume, clear);
         if (file.equals("-")) {
             // Not System.out, which hides a broken pipe.

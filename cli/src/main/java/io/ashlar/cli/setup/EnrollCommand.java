@@ -3,15 +3,14 @@ package io.ashlar.cli.setup;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.NodeFile;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Invocation;
 import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.NodeCredentials;
 import java.security.KeyPair;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code ashlar node enroll}. */
 @Command(
@@ -24,7 +23,7 @@ import picocli.CommandLine.Spec;
                     + " starts."
         })
 public final class EnrollCommand implements Runnable {
-    @Spec private CommandSpec spec;
+    @Mixin private Invocation invocation;
 
     @Option(
             names = "--token",
@@ -64,11 +63,10 @@ public final class EnrollCommand implements Runnable {
                 enrollment
                         .redeem(file.node(), file.apiHost(), keys, true, file.isWitness(), names)
                         .files());
-        spec.commandLine()
-                .getOut()
+        invocation
+                .out()
                 .printf(
                         "node %s has its credentials, and uses them from its next start%n",
-                        file.node())
-                .flush();
+                        file.node());
     }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.cli.setup;
 
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Invocation;
 import io.ashlar.common.crypt.KeyFile;
 import io.ashlar.common.crypt.KeyFileException;
 import io.ashlar.security.CertificateAuthority;
@@ -17,10 +18,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code ashlar cluster init}. */
 @Command(
@@ -33,7 +31,7 @@ import picocli.CommandLine.Spec;
 public final class InitCommand implements Runnable {
     private static final Set<Integer> VOTER_COUNTS = Set.of(1, 3, 5, 7);
 
-    @Spec private CommandSpec spec;
+    @Mixin private Invocation invocation;
 
     @Mixin private SetupOptions.OfNewNode options = new SetupOptions.OfNewNode();
 
@@ -56,25 +54,22 @@ public final class InitCommand implements Runnable {
     @Override
     public void run() {
         if (!VOTER_COUNTS.contains(voters.size()) || Set.copyOf(voters).size() != voters.size()) {
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw invocation.usage(
                     "--voters takes 1, 3, 5 or 7 different addresses; further nodes join later");
         }
         if (options.isWitness) {
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw invocation.usage(
                     "a witness cannot hold the cluster's keys; run this on a server, with the witness among --voters, and then 'ashlar node join --witness' here");
         }
         if (!voters.contains(options.address)) {
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw invocation.usage(
                     "--voters does not include " + options.address.getHostAddress() + "; add it");
         }
         SortedMap<Integer, String> raft = new TreeMap<>();
         voters.forEach(
                 voter -> raft.put(raft.size() + 1, options.at(voter, SetupOptions.RAFT_PORT)));
         int node = voters.indexOf(options.address) + 1;
-        NodeSetup setup = new NodeSetup(options, spec.commandLine());
+        NodeSetup setup = new NodeSetup(options, invocation);
         var membership = new NodeSetup.Membership(UUID.randomUUID().toString(), node, raft);
         NodeSetup.Keys keys =
                 file -> {
@@ -89,7 +84,7 @@ public final class InitCommand implements Runnable {
         if (!setup.run(membership, !isOpen, keys)) {
             return;
         }
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = invocation.out();
         if (isOpen) {
             out.printf("Copy %s to each other machine, and run there:%n", setup.directory());
         } else {
@@ -99,7 +94,6 @@ public final class InitCommand implements Runnable {
                 "  ashlar node join %s --address IP --data DIRECTORY%n",
                 isOpen ? "--from COPY" : "--token TOKEN");
         out.println("Back up cluster.keys: encrypted volumes are lost without it.");
-        out.flush();
     }
 
     /** Keeps an existing key file: it may have the only copy of a key. */

@@ -7,6 +7,7 @@ import io.ashlar.api.Schemas.RaftMember;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.NodeFile;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Invocation;
 import io.ashlar.common.Build;
 import io.ashlar.common.Reason;
 import io.ashlar.common.files.DurableFile;
@@ -25,9 +26,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code ashlar node join}. */
 @Command(
@@ -40,7 +39,7 @@ import picocli.CommandLine.Spec;
 public final class JoinCommand implements Runnable {
     private static final int WITNESS_FORMAT = 3;
 
-    @Spec private CommandSpec spec;
+    @Mixin private Invocation invocation;
 
     @Mixin private SetupOptions.OfNewNode options = new SetupOptions.OfNewNode();
 
@@ -56,8 +55,8 @@ public final class JoinCommand implements Runnable {
     public void run() {
         IdChoice choice =
                 new IdChoice(options.at(options.address, SetupOptions.RAFT_PORT), wantedId, false);
-        source.check(spec.commandLine());
-        join(new NodeSetup(options, spec.commandLine()), options, source, choice);
+        source.check(invocation);
+        join(new NodeSetup(options, invocation), options, source, choice);
     }
 
     static void join(NodeSetup setup, SetupOptions options, JoinSource source, IdChoice choice) {

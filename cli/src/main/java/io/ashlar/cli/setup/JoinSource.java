@@ -1,10 +1,9 @@
 package io.ashlar.cli.setup;
 
+import io.ashlar.cli.common.Invocation;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** The options that identify the cluster, shared by 'node join' and 'node rejoin'. */
 final class JoinSource {
@@ -21,10 +20,9 @@ final class JoinSource {
                     "For an open cluster: a copy of another node's /etc/ashlar. Delete it afterwards.")
     @Nullable Path from;
 
-    void check(CommandLine command) {
+    void check(Invocation invocation) {
         if ((token == null) == (from == null)) {
-            throw new ParameterException(
-                    command,
+            throw invocation.usage(
                     "give --token, from 'ashlar node token'; or --from, for an open cluster");
         }
     }

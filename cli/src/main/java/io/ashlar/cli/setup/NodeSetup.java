@@ -2,6 +2,7 @@ package io.ashlar.cli.setup;
 
 import io.ashlar.cli.client.NodeFile;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Invocation;
 import io.ashlar.common.Reason;
 import io.ashlar.common.files.DurableFile;
 import io.ashlar.security.TlsDirectory;
@@ -22,7 +23,6 @@ import java.util.SortedMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import picocli.CommandLine;
 import tools.jackson.databind.node.StringNode;
 
 /**
@@ -60,24 +60,22 @@ final class NodeSetup {
     private final Path configuration;
     private final Path metadata;
     private final List<Path> disks;
-    private final PrintWriter out;
-    private final PrintWriter err;
+    private final Invocation invocation;
 
     /** Refuses a machine that has a node already. */
-    NodeSetup(SetupOptions options, CommandLine command) {
-        this(options, command, Optional.empty());
+    NodeSetup(SetupOptions options, Invocation invocation) {
+        this(options, invocation, Optional.empty());
     }
 
     /** With a marker, the node is in its cluster already, and may have its disks. */
-    NodeSetup(SetupOptions options, CommandLine command, Optional<RejoinMarker> rejoin) {
-        options.checkRole(command);
+    NodeSetup(SetupOptions options, Invocation invocation, Optional<RejoinMarker> rejoin) {
+        options.checkRole(invocation);
         this.rejoin = rejoin;
         this.options = options;
         this.configuration = absolute(options.configuration);
         this.metadata = absolute(options.metadataDirectory);
         this.disks = options.dataDirectories.stream().map(NodeSetup::absolute).toList();
-        this.out = command.getOut();
-        this.err = command.getErr();
+        this.invocation = invocation;
         if (Files.exists(configuration)) {
             throw CliException.failed(
                     configuration
@@ -108,7 +106,7 @@ final class NodeSetup {
         try {
             check(text);
             if (options.isDryRun) {
-                out.print(text);
+                invocation.write(text);
             } else {
                 checkWritable(isSecure);
                 write(text, membership, keys);
@@ -118,7 +116,6 @@ final class NodeSetup {
                     "the node cannot be set up: %s (%s); run this as root, or choose other places with --config and --metadata"
                             .formatted(e.getMessage(), Reason.of(e)));
         }
-        out.flush();
         return !options.isDryRun;
     }
 
@@ -226,9 +223,9 @@ final class NodeSetup {
             if (check.onExit().join().exitValue() != 0) {
                 throw CliException.failed(findings.strip());
             }
-            findings.lines().forEach(this::warn);
+            findings.lines().forEach(invocation::warn);
             if (!options.isWitness) {
-                HeapSize.forDisks(disks).warning().ifPresent(this::warn);
+                HeapSize.forDisks(disks).warning().ifPresent(invocation::warn);
             }
         } finally {
             Files.delete(draft);
@@ -243,11 +240,6 @@ final class NodeSetup {
         if (isSecure) {
             WriteCheck.check(TlsFiles.files(tlsDirectory(), metadata));
         }
-    }
-
-    private void warn(String warning) {
-        err.println("ashlar: warning: " + warning);
-        err.flush();
     }
 
     private void write(String text, Membership membership, Keys keys) throws IOException {
@@ -271,6 +263,7 @@ final class NodeSetup {
             tls.get().write(tlsDirectory(), metadata);
         }
         DurableFile.write(configuration, text.getBytes(StandardCharsets.UTF_8), DurableFile.PUBLIC);
+        PrintWriter out = invocation.out();
         out.printf(
                 "wrote %s: node %s of cluster %s%n",
                 configuration, membership.node, membership.cluster);

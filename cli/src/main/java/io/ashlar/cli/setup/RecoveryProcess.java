@@ -2,6 +2,7 @@ package io.ashlar.cli.setup;
 
 import io.ashlar.cli.client.NodeFile;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Invocation;
 import io.ashlar.common.Reason;
 import io.ashlar.common.files.FileTree;
 import io.ashlar.common.files.NativeLibraries;
@@ -11,18 +12,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import picocli.CommandLine;
 
 /** Runs the node's recovery code on a stopped node's directories, in a child process. */
 final class RecoveryProcess {
     private final Path configuration;
     private final NodeFile node;
-    private final CommandLine command;
+    private final Invocation invocation;
 
-    RecoveryProcess(Path configuration, CommandLine command) {
+    RecoveryProcess(Path configuration, Invocation invocation) {
         this.configuration = configuration.toAbsolutePath();
         this.node = NodeFile.read(configuration);
-        this.command = command;
+        this.invocation = invocation;
     }
 
     /**
@@ -69,10 +69,8 @@ final class RecoveryProcess {
                         ? "it ended with exit code " + code
                         : warnings.removeLast();
         if (isShown || code != 0) {
-            warnings.forEach(warning -> command.getErr().println("ashlar: warning: " + warning));
-            command.getErr().flush();
-            command.getOut().print(report);
-            command.getOut().flush();
+            warnings.forEach(invocation::warn);
+            invocation.write(report);
         }
         if (code != 0) {
             throw CliException.failed(failure);

@@ -2,6 +2,7 @@ package io.ashlar.cli.setup;
 
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.common.Invocation;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,9 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code ashlar recovery start}. */
 @Command(
@@ -22,7 +21,7 @@ import picocli.CommandLine.Spec;
                     + " Every other node is refused afterwards, until 'ashlar node rejoin' is run on it."
         })
 public final class RecoveryStartCommand implements Runnable {
-    @Spec private CommandSpec spec;
+    @Mixin private Invocation invocation;
 
     @Mixin private ConfigOption config = new ConfigOption();
 
@@ -50,8 +49,8 @@ public final class RecoveryStartCommand implements Runnable {
 
     @Override
     public void run() {
-        RecoveryProcess process = new RecoveryProcess(config.file, spec.commandLine());
-        PrintWriter out = spec.commandLine().getOut();
+        RecoveryProcess process = new RecoveryProcess(config.file, invocation);
+        PrintWriter out = invocation.out();
         var deed =
                 Action.deleting(
                         "make this node the only voter, and refuse all others until they rejoin");
@@ -64,8 +63,7 @@ public final class RecoveryStartCommand implements Runnable {
         }
         process.run(arguments(false), !confirmation.showsAction());
         out.printf(
-                        "%nThis node is the only voter now. Start it, then run 'ashlar node rejoin' on each other node.%n")
-                .flush();
+                "%nThis node is the only voter now. Start it, then run 'ashlar node rejoin' on each other node.%n");
     }
 
     private List<String> arguments(boolean isDryRun) {

@@ -2,6 +2,7 @@ package io.ashlar.cli.setup;
 
 import io.ashlar.cli.client.NodeFile;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Invocation;
 import io.ashlar.common.Reason;
 import io.ashlar.common.files.DurableFile;
 import java.io.IOException;
@@ -17,10 +18,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code ashlar node rejoin}. */
 @Command(
@@ -34,7 +32,7 @@ public final class RejoinCommand implements Runnable {
     /** In the metadata directory; the node rejoins when it finds it. */
     private static final String MARKER = "rejoin";
 
-    @Spec private CommandSpec spec;
+    @Mixin private Invocation invocation;
 
     @Mixin private SetupOptions.OfFormerNode options = new SetupOptions.OfFormerNode();
 
@@ -56,11 +54,7 @@ public final class RejoinCommand implements Runnable {
     public void run() {
         byte[] marker =
                 (discards ? "discard-newer-data\n" : "").getBytes(StandardCharsets.US_ASCII);
-        Set<String> given = new TreeSet<>();
-        spec.commandLine()
-                .getParseResult()
-                .matchedOptions()
-                .forEach(option -> given.add(option.longestName()));
+        Set<String> given = new TreeSet<>(invocation.givenOptions());
         given.removeAll(Set.of("--config", "--dry-run", "--discard-newer-data"));
         if (Files.exists(options.configuration)) {
             if (!given.isEmpty()) {
@@ -70,18 +64,15 @@ public final class RejoinCommand implements Runnable {
             }
             markConfigured(marker);
         } else if (given.contains("--address") && (given.contains("--data") || options.isWitness)) {
-            source.check(spec.commandLine());
+            source.check(invocation);
             var choice =
                     new IdChoice(options.at(options.address, SetupOptions.RAFT_PORT), id, true);
             NodeSetup setup =
                     new NodeSetup(
-                            options,
-                            spec.commandLine(),
-                            Optional.of(metadata -> mark(metadata, marker)));
+                            options, invocation, Optional.of(metadata -> mark(metadata, marker)));
             JoinCommand.join(setup, options, source, choice);
         } else {
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw invocation.usage(
                     options.configuration
                             + " does not exist; give --address, --data, and --token or --from, as for 'ashlar node join'");
         }
@@ -91,14 +82,13 @@ public final class RejoinCommand implements Runnable {
         Path configuration = options.configuration.toAbsolutePath().normalize();
         NodeFile node = NodeFile.read(configuration);
         Path metadata = node.metadataDirectory();
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = invocation.out();
         try {
             refuseIfRunning(node, metadata.resolve("lock"));
             if (options.isDryRun) {
                 out.printf(
-                                "nothing was changed; node %s would rejoin at its next start%n",
-                                node.node())
-                        .flush();
+                        "nothing was changed; node %s would rejoin at its next start%n",
+                        node.node());
                 return;
             }
             FileOwners.ensureMetadataDirectory(configuration, metadata);
@@ -110,9 +100,8 @@ public final class RejoinCommand implements Runnable {
                             .formatted(e.getMessage(), Reason.of(e)));
         }
         out.printf(
-                        "node %s rejoins at its next start:%n  %s%n",
-                        node.node(), NodeSetup.startCommand(configuration))
-                .flush();
+                "node %s rejoins at its next start:%n  %s%n",
+                node.node(), NodeSetup.startCommand(configuration));
     }
 
     private static void refuseIfRunning(NodeFile node, Path lock) throws IOException {

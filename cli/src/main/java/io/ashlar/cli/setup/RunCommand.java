@@ -1,8 +1,8 @@
 package io.ashlar.cli.setup;
 
 import io.ashlar.cli.client.NodeFile;
+import io.ashlar.cli.common.Invocation;
 import io.ashlar.common.files.NativeLibraries;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,10 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code ashlar node run}. */
 @Command(
@@ -23,7 +20,7 @@ import picocli.CommandLine.Spec;
             "SIGTERM starts a graceful shutdown. The exit code is 2 for a wrong configuration."
         })
 public final class RunCommand implements Runnable {
-    @Spec private CommandSpec spec;
+    @Mixin private Invocation invocation;
 
     @Mixin private ConfigOption config = new ConfigOption();
 
@@ -47,8 +44,7 @@ public final class RunCommand implements Runnable {
     @Override
     public void run() {
         if (heap != null && !heap.matches("[1-9][0-9]{0,6}[mMgG]")) {
-            throw new ParameterException(
-                    spec.commandLine(), "--heap is a size such as 768m or 4g, not '" + heap + "'");
+            throw invocation.usage("--heap is a size such as 768m or 4g, not '" + heap + "'");
         }
         String size = heap == null ? sized() : heap;
         Path cache = Path.of(System.getProperty("ashlar.serviceCache", ""));
@@ -59,9 +55,7 @@ public final class RunCommand implements Runnable {
         all.addAll(options);
         List<String> command = NodeJvm.node(config.file.toAbsolutePath(), size, all);
         if (isDryRun) {
-            PrintWriter out = spec.commandLine().getOut();
-            command.forEach(out::println);
-            out.flush();
+            command.forEach(invocation.out()::println);
         } else {
             Execv.replaceProcess(command);
         }
@@ -75,9 +69,7 @@ public final class RunCommand implements Runnable {
         }
         List<Path> disks = node.map(NodeFile::dataDirectories).orElse(List.of());
         HeapSize size = HeapSize.forDisks(disks);
-        PrintWriter err = spec.commandLine().getErr();
-        size.warning().ifPresent(warning -> err.println("ashlar: warning: " + warning));
-        err.flush();
+        size.warning().ifPresent(invocation::warn);
         return size.option();
     }
 }

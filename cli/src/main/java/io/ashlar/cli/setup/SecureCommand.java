@@ -1,12 +1,11 @@
 package io.ashlar.cli.setup;
 
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Invocation;
 import io.ashlar.security.ClusterTrust;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code ashlar cluster secure}. */
 @Command(
@@ -18,7 +17,7 @@ import picocli.CommandLine.Spec;
                     + " the others at once. Hosts wait during that restart."
         })
 public final class SecureCommand implements Runnable {
-    @Spec private CommandSpec spec;
+    @Mixin private Invocation invocation;
 
     @Mixin private ConfigOption config = new ConfigOption();
 
@@ -41,15 +40,14 @@ public final class SecureCommand implements Runnable {
         TlsFiles files =
                 TlsFiles.withNewCa(node.configuration().clusterId().toString(), node.keys());
         node.write(files);
-        spec.commandLine()
-                .getOut()
+        invocation
+                .out()
                 .printf(
                         "created the CA %s%n"
                                 + "Restart this node. Then, for each other node:%n"
                                 + "  here:   ashlar node token%n"
                                 + "  there:  ashlar node enroll --token TOKEN%n"
                                 + "Last, restart all the other nodes at once.%n",
-                        ClusterTrust.fingerprint(files.ca()))
-                .flush();
+                        ClusterTrust.fingerprint(files.ca()));
     }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.cli.setup;
 
 import io.ashlar.cli.client.NodeFile;
+import io.ashlar.cli.common.Invocation;
 import io.netty.util.NetUtil;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -10,10 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 
 /**
@@ -180,16 +179,15 @@ abstract sealed class SetupOptions {
     }
 
     /** A server needs disks, and a witness cannot have any. */
-    void checkRole(CommandLine command) {
+    void checkRole(Invocation invocation) {
         if (!isWitness && dataDirectories.isEmpty()) {
-            throw new ParameterException(command, "Missing required option: '--data=DIRECTORY'");
+            throw invocation.usage("Missing required option: '--data=DIRECTORY'");
         }
         if (isWitness
                 && !(dataDirectories.isEmpty()
                         && hostAddresses.isEmpty()
                         && rdmaAddresses.isEmpty())) {
-            throw new ParameterException(
-                    command,
+            throw invocation.usage(
                     "a witness has no disks or portals; leave out --data, --host-address and --rdma-address");
         }
     }

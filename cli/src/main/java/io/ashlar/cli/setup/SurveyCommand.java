@@ -1,14 +1,13 @@
 package io.ashlar.cli.setup;
 
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Invocation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code ashlar recovery survey}. */
 @Command(
@@ -18,7 +17,7 @@ import picocli.CommandLine.Spec;
             "Copy the file to the node that runs 'ashlar recovery start'. It has the control state with its secrets, and no volume data."
         })
 public final class SurveyCommand implements Runnable {
-    @Spec private CommandSpec spec;
+    @Mixin private Invocation invocation;
 
     @Mixin private ConfigOption config = new ConfigOption();
 
@@ -30,7 +29,6 @@ public final class SurveyCommand implements Runnable {
         if (Files.exists(file) && !Files.isRegularFile(file)) {
             throw CliException.failed(file + " is not a regular file; name another");
         }
-        new RecoveryProcess(config.file, spec.commandLine())
-                .run(List.of("survey", file.toString()), true);
+        new RecoveryProcess(config.file, invocation).run(List.of("survey", file.toString()), true);
     }
 }

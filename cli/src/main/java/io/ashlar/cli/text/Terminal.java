@@ -99,7 +99,6 @@ public final class Terminal {
                 .start(() -> {
                     if (isQuit(System.in)) {
                         out.println();
-                        out.flush();
                         System.exit(CliException.EXIT_OK);
                     }
                 });

@@ -154,7 +154,6 @@ final class DiskImage {
 
     private void tell(String what) {
         err.println("ashlar: " + name + " is " + what);
-        err.flush();
     }
 
     /** Prefers the image's directory, which is likely to have enough space. */

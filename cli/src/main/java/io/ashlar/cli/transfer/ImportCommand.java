@@ -128,10 +128,7 @@ public final class ImportCommand implements Runnable {
                         typed);
         var job =
                 new Import(
-                        connection.client(),
-                        spec.commandLine().getErr(),
-                        connection.confirmation(),
-                        wanted);
+                        connection.client(), connection.err(), connection.confirmation(), wanted);
         Import.Result result =
                 file.equals("-") ? job.fromPipe(System.in) : job.fromFile(Path.of(file));
         connection.print(result.answer(), result::text);

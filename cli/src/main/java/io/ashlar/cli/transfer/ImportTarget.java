@@ -112,6 +112,5 @@ record ImportTarget(ClusterClient client, PrintWriter err, String volume) {
                         + " to continue, or cancel it with 'ashlar volume import --cancel "
                         + volume
                         + "'");
-        err.flush();
     }
 }

@@ -156,7 +156,6 @@ final class OvaImport {
                 err.printf(
                         "ashlar: warning: %s has no checksum for %s%n",
                         name, OvaException.printable(stored.name()));
-                err.flush();
             }
         }
     }
