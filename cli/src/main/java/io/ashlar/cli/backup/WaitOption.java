@@ -7,11 +7,9 @@ import io.ashlar.cli.client.Reply;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.PolledProgress;
 import io.ashlar.common.PrintableText;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -20,7 +18,6 @@ import tools.jackson.databind.JsonNode;
 
 /** {@code --wait}: follows work that the cluster does in the background. */
 final class WaitOption {
-    private static final Duration POLL = Duration.ofMillis(300);
     private static final long HEALTH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     @Option(
@@ -72,8 +69,8 @@ final class WaitOption {
 
     private static Reply<Schemas.BackupPolicy> await(
             Connection connection, String name, Predicate<Schemas.BackupPolicy> isBusy) {
-        var bar = new PolledProgress(connection);
-        try {
+
+        try (var bar = new PolledProgress(connection)) {
             while (true) {
                 var reply = connection.send(Api.showBackupPolicy(name));
                 var policy = reply.value();
@@ -88,10 +85,8 @@ final class WaitOption {
                 if (task != null) {
                     bar.show(task.doneBytes(), task.totalBytes());
                 }
-                LockSupport.parkNanos(POLL.toNanos());
+                bar.pause();
             }
-        } finally {
-            bar.end();
         }
     }
 
@@ -123,10 +118,10 @@ final class WaitOption {
     }
 
     private static void await(Connection connection, List<Schemas.Fill> fills) {
-        var bar = new PolledProgress(connection);
+
         long total = fills.stream().mapToLong(Schemas.Fill::bytes).sum();
         long before = 0;
-        try {
+        try (var bar = new PolledProgress(connection)) {
             for (Schemas.Fill fill : fills) {
                 long checkedNanos = System.nanoTime();
                 for (var job = job(connection, fill);
@@ -141,12 +136,10 @@ final class WaitOption {
                         failIfStalled(connection, fill.volume());
                     }
                     bar.show(before + fill.bytes() / Math.max(1, job.total()) * job.done(), total);
-                    LockSupport.parkNanos(POLL.toNanos());
+                    bar.pause();
                 }
                 before += fill.bytes();
             }
-        } finally {
-            bar.end();
         }
     }
 

@@ -3,6 +3,7 @@ package io.ashlar.cli.client;
 import io.ashlar.api.Call;
 import io.ashlar.api.Response;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Waits;
 import io.ashlar.common.Reason;
 import io.ashlar.common.data.Crc32c;
 import io.ashlar.common.data.Payload;
@@ -102,17 +103,8 @@ public final class RetryingClient {
             }
             preferred.compareAndSet(seen, seen + 1);
             if (attempt % nodes.size() == nodes.size() - 1) {
-                sleep();
+                Waits.sleep(RETRY_DELAY);
             }
-        }
-    }
-
-    private static void sleep() {
-        try {
-            Thread.sleep(RETRY_DELAY);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw CliException.failed("interrupted");
         }
     }
 }

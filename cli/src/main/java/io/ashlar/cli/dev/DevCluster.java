@@ -5,6 +5,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Target;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Waits;
 import io.ashlar.cli.text.Words;
 import io.ashlar.common.crypt.KeyFile;
 import io.ashlar.common.crypt.KeyFileException;
@@ -14,8 +15,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -273,28 +276,13 @@ final class DevCluster {
      * @throws CliException with the end of its log, if it exits
      */
     void awaitUp(DevNode node, boolean isNew, int seconds) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        while (true) {
-            if (node.process().isEmpty()) {
-                throw ended(node);
-            }
-            if (isUp(node, isNew)) {
-                return;
-            }
-            if (System.nanoTime() - deadline > 0) {
-                throw CliException.failed(
-                        "node %s is running but not up after %s s; the end of its log:\n%s\n%s"
-                                .formatted(
-                                        node.number(),
-                                        seconds,
-                                        node.logTail(),
-                                        "The whole log is in " + node.log()));
-            }
-            DevNode.pause();
+        if (!Waits.until(seconds, () -> isUp(node, isNew))) {
+            throw failed(node, "is running but not up after " + seconds + " s");
         }
     }
 
     private boolean isUp(DevNode node, boolean isNew) {
+        checkRunning(node);
         if (isNew) {
             Schemas.Status status = status();
             Schemas.Node found = status == null ? null : find(status, node);
@@ -308,14 +296,16 @@ final class DevCluster {
                 && answer.node() == node.number();
     }
 
-    private static CliException ended(DevNode node) {
+    private static void checkRunning(DevNode node) {
+        if (node.process().isEmpty()) {
+            throw failed(node, "has exited");
+        }
+    }
+
+    private static CliException failed(DevNode node, String problem) {
         return CliException.failed(
-                "node "
-                        + node.number()
-                        + " has exited; the end of its log:\n"
-                        + node.logTail()
-                        + "\nThe whole log is in "
-                        + node.log());
+                "node %s %s; the end of its log:\n%s\nThe whole log is in %s"
+                        .formatted(node.number(), problem, node.logTail(), node.log()));
     }
 
     /**
@@ -324,26 +314,22 @@ final class DevCluster {
      * @throws CliException with the end of the failed node's log
      */
     Schemas.Status awaitHealthy(int seconds) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        while (true) {
-            Schemas.Status status = status();
-            for (DevNode node : nodes()) {
-                if (node.process().isEmpty()) {
-                    throw ended(node);
-                }
-            }
-            if (status != null && isHealthy(status)) {
-                return status;
-            }
-            if (System.nanoTime() - deadline > 0) {
-                throw late(status, seconds);
-            }
-            DevNode.pause();
+        var last = new AtomicReference<Schemas.@Nullable Status>();
+        BooleanSupplier isHealthy =
+                () -> {
+                    last.set(status());
+                    nodes().forEach(DevCluster::checkRunning);
+                    return isHealthy(last.get());
+                };
+        if (!Waits.until(seconds, isHealthy)) {
+            throw late(last.get(), seconds);
         }
+        return Objects.requireNonNull(last.get());
     }
 
-    private boolean isHealthy(Schemas.Status status) {
-        return status.health() == Schemas.Health.HEALTHY
+    private boolean isHealthy(Schemas.@Nullable Status status) {
+        return status != null
+                && status.health() == Schemas.Health.HEALTHY
                 && status.nodes().size() == nodes().size()
                 && status.nodes().stream().allMatch(n -> n.up() && n.inTouch());
     }

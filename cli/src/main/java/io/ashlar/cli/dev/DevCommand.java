@@ -5,6 +5,7 @@ import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Invocation;
+import io.ashlar.cli.common.Waits;
 import io.ashlar.cli.text.StatusText;
 import io.ashlar.cli.text.Terminal;
 import io.ashlar.common.ByteSize;
@@ -13,10 +14,10 @@ import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -303,11 +304,7 @@ public final class DevCommand implements Runnable {
             }
             out.flush();
             last = line;
-            try {
-                TimeUnit.SECONDS.sleep(STATUS_SECONDS);
-            } catch (InterruptedException e) {
-                return;
-            }
+            Waits.sleep(Duration.ofSeconds(STATUS_SECONDS));
         }
     }
 

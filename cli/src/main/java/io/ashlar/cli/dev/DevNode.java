@@ -1,6 +1,7 @@
 package io.ashlar.cli.dev;
 
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Waits;
 import io.ashlar.cli.setup.NodeJvm;
 import io.ashlar.common.files.DurableFile;
 import java.io.File;
@@ -17,7 +18,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -417,30 +417,13 @@ final class DevNode {
         } catch (IOException e) {
             throw CliException.failed("no signal could be sent: " + e.getMessage());
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw CliException.failed("interrupted");
+            throw Waits.interrupted();
         }
     }
 
     /** Waits for the process to exit; false on a timeout. */
     boolean awaitEnd(int seconds) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        while (process().isPresent()) {
-            if (System.nanoTime() - deadline > 0) {
-                return false;
-            }
-            pause();
-        }
-        return true;
-    }
-
-    static void pause() {
-        try {
-            TimeUnit.MILLISECONDS.sleep(100);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw CliException.failed("interrupted");
-        }
+        return Waits.until(seconds, () -> process().isEmpty());
     }
 
     /** The end of its console log, for an error message. */

@@ -2,6 +2,7 @@ package io.ashlar.cli.export;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
+import io.ashlar.backup.Futures;
 import io.ashlar.cli.client.RetryingClient;
 import io.ashlar.cli.client.SnapshotName;
 import io.ashlar.cli.common.CliException;
@@ -14,7 +15,6 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -89,7 +89,7 @@ final class SnapshotReader {
     }
 
     private void take(Piece piece) throws IOException {
-        Payload data = await(piece.data()).orElse(null);
+        Payload data = Futures.await(piece.data()).orElse(null);
         if (data == null) {
             sink.zeros(piece.offset(), piece.length());
         } else if (data.length() != piece.length()) {
@@ -131,20 +131,6 @@ final class SnapshotReader {
         if (from < to) {
             int at = from * Sizes.BLOCK_BYTES;
             sink.data(offset + at, data.slice(at, (to - from) * Sizes.BLOCK_BYTES));
-        }
-    }
-
-    private static Optional<Payload> await(Future<Optional<Payload>> data) throws IOException {
-        try {
-            return data.get();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof CliException cause) {
-                throw cause;
-            }
-            throw new IllegalStateException(e.getCause());
         }
     }
 }

@@ -8,12 +8,10 @@ import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.PolledProgress;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /** Follows what the cluster does for a mirror in the background. */
 final class MirrorWait {
-    private static final Duration POLL = Duration.ofMillis(300);
 
     /** A problem that has just been resolved is reported until both workers have retried. */
     private static final Duration PROBLEM_MAX = Duration.ofSeconds(20);
@@ -40,9 +38,9 @@ final class MirrorWait {
      */
     static Reply<MirrorStatus> until(
             Connection connection, String name, String outlook, Predicate<MirrorStatus> isDone) {
-        var bar = new PolledProgress(connection);
+
         long healthyNanos = System.nanoTime();
-        try {
+        try (var bar = new PolledProgress(connection)) {
             while (true) {
                 var reply = connection.send(Api.showMirror(name));
                 MirrorStatus mirror = reply.value();
@@ -59,10 +57,8 @@ final class MirrorWait {
                 if (mirror.verification() != null) {
                     bar.show(mirror.verification().doneBytes(), mirror.verification().totalBytes());
                 }
-                LockSupport.parkNanos(POLL.toNanos());
+                bar.pause();
             }
-        } finally {
-            bar.end();
         }
     }
 }

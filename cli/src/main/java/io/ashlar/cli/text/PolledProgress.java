@@ -1,10 +1,14 @@
 package io.ashlar.cli.text;
 
 import io.ashlar.cli.client.Connection;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** A progress bar for work that the cluster does, and may start again. */
-public final class PolledProgress {
+public final class PolledProgress implements AutoCloseable {
+    private static final Duration POLL = Duration.ofMillis(300);
+
     private final Connection connection;
     private @Nullable Progress progress;
     private long position;
@@ -16,7 +20,7 @@ public final class PolledProgress {
 
     public void show(long done, long of) {
         if (progress == null || done < position || of != total) {
-            end();
+            close();
             progress = new Progress(connection.err(), done, of);
             position = done;
             total = of;
@@ -25,7 +29,13 @@ public final class PolledProgress {
         position = done;
     }
 
-    public void end() {
+    /** Waits until the next poll is due. */
+    public void pause() {
+        LockSupport.parkNanos(POLL.toNanos());
+    }
+
+    @Override
+    public void close() {
         if (progress != null) {
             progress.end();
         }

@@ -2,15 +2,14 @@ package io.ashlar.cli.transfer;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
+import io.ashlar.backup.Futures;
 import io.ashlar.cli.client.RetryingClient;
-import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.Progress;
 import io.ashlar.common.data.Payload;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -80,17 +79,7 @@ final class VolumeWriter implements AutoCloseable {
 
     private void take() {
         Piece piece = ahead.remove();
-        try {
-            piece.written().get();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw CliException.failed("interrupted");
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof CliException cause) {
-                throw cause;
-            }
-            throw new IllegalStateException(e.getCause());
-        }
+        Futures.await(piece.written());
         progress.at(piece.end(), piece.bytes());
         if (System.nanoTime() - notedNanos > NOTE.toNanos()) {
             notedNanos = System.nanoTime();
