@@ -5,16 +5,13 @@ import io.ashlar.backup.store.StorageException;
 import io.ashlar.backup.store.StoreLocation;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.OutputFiles;
-import io.ashlar.cli.common.PrivateFile;
 import io.ashlar.cli.common.SecretFile;
 import io.ashlar.cli.common.TextFile;
 import io.ashlar.common.Reason;
 import io.ashlar.common.crypt.Nonces;
 import io.ashlar.common.crypt.Secret;
+import io.ashlar.common.files.DurableFile;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -142,19 +139,12 @@ final class LocationOptions {
             return false;
         }
         OutputFiles.checkDirectoryOf(keyFile);
-        Path draft = keyFile.resolveSibling(keyFile.getFileName() + ".part");
+        byte[] key =
+                RepositoryKey.generate(Nonces.system())
+                        .reveal()
+                        .getBytes(StandardCharsets.US_ASCII);
         try {
-            try (OutputStream out = Channels.newOutputStream(PrivateFile.create(draft))) {
-                out.write(
-                        RepositoryKey.generate(Nonces.system())
-                                .reveal()
-                                .getBytes(StandardCharsets.US_ASCII));
-            }
-            PrivateFile.name(draft, keyFile);
-            try (FileChannel directory =
-                    FileChannel.open(keyFile.toAbsolutePath().resolveSibling(""))) {
-                directory.force(true);
-            }
+            DurableFile.write(keyFile, key, DurableFile.PRIVATE);
             return true;
         } catch (IOException e) {
             throw CliException.failed(

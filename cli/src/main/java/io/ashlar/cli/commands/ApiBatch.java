@@ -15,17 +15,9 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** {@code ashlar api --batch}: concurrent requests and their responses, as lines of JSON. */
-public final class ApiBatch {
+public record ApiBatch(ClusterClient client, PrintWriter out) {
     private static final int IN_FLIGHT_MAX = 64;
     private static final JsonMapper MAPPER = JsonMapper.shared();
-
-    private final ClusterClient client;
-    private final PrintWriter out;
-
-    public ApiBatch(ClusterClient client, PrintWriter out) {
-        this.client = client;
-        this.out = out;
-    }
 
     /** Returns when the input has ended and every request is answered. */
     public void run(BufferedReader in) throws IOException {

@@ -7,7 +7,6 @@ import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.client.RetryingClient;
 import io.ashlar.cli.client.SnapshotName;
-import io.ashlar.cli.export.ExtentPages;
 import io.ashlar.cli.text.ExtentText;
 import io.ashlar.cli.text.VolumeText;
 import java.util.List;
@@ -133,13 +132,8 @@ public final class SnapshotCommand {
                             required = true,
                             description = "The newer snapshot.")
                     String to) {
-        var pages =
-                new ExtentPages(
-                        new RetryingClient(connection.client()),
-                        new SnapshotName(volume, to),
-                        from,
-                        0);
-        ExtentText.print(connection, pages);
+        var client = new RetryingClient(connection.client());
+        ExtentText.print(connection, new SnapshotName(volume, to).extents(client, from, 0));
     }
 
     @Command(name = "rename", description = "Rename a snapshot.")

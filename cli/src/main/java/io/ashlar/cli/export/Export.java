@@ -316,8 +316,6 @@ final class Export {
             try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
                 channel.truncate(read.streamBytes());
             }
-        }
-        if (read != null) {
             OutputStream out =
                     new BufferedOutputStream(
                             Files.newOutputStream(part, StandardOpenOption.APPEND), 1 << 16);

@@ -54,7 +54,7 @@ final class SnapshotReader {
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         try {
             Deque<Piece> ahead = new ArrayDeque<>();
-            ExtentPages extents = new ExtentPages(client, snapshot, from, offset);
+            var extents = snapshot.extents(client, from, offset);
             while (extents.hasNext()) {
                 Schemas.Extent extent = extents.next();
                 boolean isZero = extent.kind().equals("zero");

@@ -5,20 +5,12 @@ import io.ashlar.common.stream.StreamWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Writes an export as a stream for {@code ashlar volume import}. */
-final class StreamSink implements ExportSink {
-    private final OutputStream out;
-    private final StreamWriter writer;
-    private final boolean isWhole;
-
-    /**
-     * @param isWhole whether it is a full stream, in which omitted ranges are zeros
-     */
-    StreamSink(OutputStream out, StreamWriter writer, boolean isWhole) {
-        this.out = out;
-        this.writer = writer;
-        this.isWhole = isWhole;
-    }
+/**
+ * Writes an export as a stream for {@code ashlar volume import}.
+ *
+ * @param isWhole whether it is a full stream, in which omitted ranges are zeros
+ */
+record StreamSink(OutputStream out, StreamWriter writer, boolean isWhole) implements ExportSink {
 
     @Override
     public void data(long offset, Payload data) throws IOException {

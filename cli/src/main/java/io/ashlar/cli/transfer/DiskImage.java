@@ -2,7 +2,6 @@ package io.ashlar.cli.transfer;
 
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Shell;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -11,51 +10,34 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.commons.io.input.BoundedInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Extracts the disk contents from an import source that is an image or a container. A format that
  * the CLI cannot read is rejected with a command line that converts it and works as printed.
+ *
+ * @param name for messages
+ * @param file null for standard input
+ * @param bytes the file's size; {@link RawSource#UNKNOWN} for a pipe
+ * @param start the first bytes
+ * @param end the last bytes, if available
+ * @param typed the user's command line
+ * @param err for notices
  */
-final class DiskImage {
+@SuppressWarnings("ArrayRecordComponent") // never compared or changed
+record DiskImage(
+        String name,
+        @Nullable Path file,
+        long bytes,
+        byte[] start,
+        byte[] end,
+        TypedCommand typed,
+        PrintWriter err) {
     private static final String OR_PLAIN = "; to import these bytes as raw data, add --plain";
 
     private static final Duration SCAN_MAX = Duration.ofSeconds(5);
     private static final int PIECE_BYTES = 1 << 20;
-
-    private final String name;
-    private final @Nullable Path file;
-    private final byte[] start;
-    private final byte[] end;
-    private final long bytes;
-    private final TypedCommand typed;
-    private final PrintWriter err;
-
-    /**
-     * @param name for messages
-     * @param file null for standard input
-     * @param bytes the file's size; {@link RawSource#UNKNOWN} for a pipe
-     * @param start the first bytes
-     * @param end the last bytes, if available
-     * @param typed the user's command line
-     * @param err for notices
-     */
-    DiskImage(
-            String name,
-            @Nullable Path file,
-            long bytes,
-            byte[] start,
-            byte[] end,
-            TypedCommand typed,
-            PrintWriter err) {
-        this.name = name;
-        this.file = file;
-        this.bytes = bytes;
-        this.start = start;
-        this.end = end;
-        this.typed = typed;
-        this.err = err;
-    }
 
     /**
      * The disk's contents; null if the source is already raw.
@@ -120,7 +102,11 @@ final class DiskImage {
                 name,
                 footer.bytes(),
                 RawSource.fingerprint(start, image),
-                () -> new FirstBytes(all, footer.bytes()));
+                () ->
+                        BoundedInputStream.builder()
+                                .setInputStream(all)
+                                .setMaxCount(footer.bytes())
+                                .get());
     }
 
     /** Converts the image with qemu-img, through a temporary file. */
@@ -244,31 +230,5 @@ final class DiskImage {
             end = Import.lastOf(end, piece);
         }
         return VhdFooter.atEndOf(end) != null;
-    }
-
-    /** Limits a stream to its first bytes. */
-    private static final class FirstBytes extends FilterInputStream {
-        private long left;
-
-        FirstBytes(InputStream in, long bytes) {
-            super(in);
-            this.left = bytes;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
-        }
-
-        @Override
-        public int read(byte[] target, int offset, int length) throws IOException {
-            if (left == 0) {
-                return -1;
-            }
-            int read = super.read(target, offset, (int) Math.min(length, left));
-            left -= Math.max(read, 0);
-            return read;
-        }
     }
 }

@@ -2,7 +2,6 @@ package io.ashlar.cli.transfer;
 
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +61,7 @@ enum ImageKind {
         NONE
     }
 
-    private static final byte[] DMG_TRAILER = "koly".getBytes(StandardCharsets.US_ASCII);
+    private static final String DMG_TRAILER = "koly";
     private static final int TRAILER_BYTES = 512;
 
     private static final int TEXT_BYTES_MAX = 4096;
@@ -120,15 +119,7 @@ enum ImageKind {
         if (isTar(start)) {
             return TAR;
         }
-        int trailer = end.length - TRAILER_BYTES;
-        return trailer >= 0
-                        && Arrays.equals(
-                                end,
-                                trailer,
-                                trailer + DMG_TRAILER.length,
-                                DMG_TRAILER,
-                                0,
-                                DMG_TRAILER.length)
+        return end.length >= TRAILER_BYTES && hasSign(end, end.length - TRAILER_BYTES, DMG_TRAILER)
                 ? DMG
                 : null;
     }

@@ -28,6 +28,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -138,9 +139,8 @@ final class Import {
                 return fromRaw(disk);
             }
         }
-        String print =
-                file == null ? RawSource.fingerprint(start) : RawSource.fingerprint(start, file);
-        RawSource contents = new RawSource(name, bytes, print, () -> all);
+        RawSource contents =
+                new RawSource(name, bytes, RawSource.fingerprint(start, file), () -> all);
         if (start.length < RawSource.START_BYTES) {
             checkLength(contents, start.length); // before a volume is created
         }
@@ -243,11 +243,8 @@ final class Import {
     // ---- raw data
 
     private Result fromRaw(RawSource contents) throws IOException {
-        Long bytes =
-                wanted.bytes() != null
-                        ? wanted.bytes()
-                        : contents.bytes() < 0 ? null : (Long) contents.bytes();
-        if (bytes == null) {
+        long bytes = Objects.requireNonNullElse(wanted.bytes(), contents.bytes());
+        if (bytes == RawSource.UNKNOWN) {
             throw CliException.failed(
                     contents.name() + " does not state the size of the volume; add --size");
         }
@@ -345,14 +342,14 @@ final class Import {
             if (position < start) {
                 continue; // already imported
             }
-            int blocks = (piece.length + Sizes.BLOCK_BYTES - 1) / Sizes.BLOCK_BYTES;
-            if (position + (long) blocks * Sizes.BLOCK_BYTES > end) {
+            int padded = (int) ImportTarget.wholeBlocks(piece.length);
+            if (position + padded > end) {
                 if (in.read() < 0) {
                     checkEnd(contents, last);
                 }
                 throw new WireFormatException(tooLong(end));
             }
-            Payload data = Payload.of(Arrays.copyOf(piece, blocks * Sizes.BLOCK_BYTES));
+            Payload data = Payload.of(Arrays.copyOf(piece, padded));
             if (!data.isZero()) {
                 writer.data(position, data);
             } else if (wanted.resume()) {

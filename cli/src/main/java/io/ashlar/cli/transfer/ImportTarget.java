@@ -61,15 +61,12 @@ record ImportTarget(ClusterClient client, PrintWriter err, String volume) {
     }
 
     /** Repeats the request until the volume is ready; an increment's base is compared first. */
-    Schemas.Import begin(Schemas.BeginImport first) {
-        Schemas.BeginImport request = first;
-        while (true) {
-            Schemas.Import begun = client.call(Api.beginImport(volume, request));
-            if (begun.isReady()) {
-                return begun;
-            }
-            request = first.toBuilder().resume(true).build();
+    Schemas.Import begin(Schemas.BeginImport request) {
+        Schemas.Import begun = client.call(Api.beginImport(volume, request));
+        while (!begun.isReady()) {
+            begun = client.call(Api.beginImport(volume, request.toBuilder().resume(true).build()));
         }
+        return begun;
     }
 
     VolumeWriter writer(Schemas.Import begun, Progress progress) {

@@ -43,17 +43,11 @@ final class OvaChecksums {
     /** Computes the digests of one file. */
     final class Digests {
         private final String name;
-        private final List<MessageDigest> digests = new ArrayList<>();
+        private final List<MessageDigest> digests;
 
         private Digests(String name, Stream<String> algorithms) {
             this.name = name;
-            for (String algorithm : algorithms.distinct().toList()) {
-                try {
-                    digests.add(MessageDigest.getInstance(algorithm));
-                } catch (NoSuchAlgorithmException e) {
-                    throw new IllegalStateException(e); // every JDK has them
-                }
-            }
+            digests = algorithms.distinct().map(OvaChecksums::digest).toList();
         }
 
         void update(byte[] data, int offset, int length) {
@@ -147,6 +141,14 @@ final class OvaChecksums {
                     }
                 }
             }
+        }
+    }
+
+    static MessageDigest digest(String algorithm) {
+        try {
+            return MessageDigest.getInstance(algorithm);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e); // every JDK has them
         }
     }
 }

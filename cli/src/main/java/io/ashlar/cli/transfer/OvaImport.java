@@ -77,10 +77,7 @@ final class OvaImport {
                 return null;
             }
             archive.checksums().verify();
-            fingerprint =
-                    file == null
-                            ? RawSource.fingerprint(start)
-                            : RawSource.fingerprint(start, file);
+            fingerprint = RawSource.fingerprint(start, file);
             List<OvfDescriptor.Disk> disks =
                     DiskChoice.of(OvfDescriptor.disks(descriptor), wanted, name);
             Map<String, OvfDescriptor.Disk> byMember = byFirstMember(archive, disks);

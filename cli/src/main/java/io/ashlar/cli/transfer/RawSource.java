@@ -8,10 +8,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The raw disk data of an import.
@@ -70,19 +69,15 @@ record RawSource(String name, long bytes, String fingerprint, Opener opener) {
 
     /**
      * A fingerprint of the leading bytes and, for a regular file, its size and modification time.
+     *
+     * @param file null for standard input
      */
-    static String fingerprint(byte[] start, Path file) throws IOException {
-        BasicFileAttributes seen = Files.readAttributes(file, BasicFileAttributes.class);
-        return seen.isRegularFile()
-                ? fingerprint(start) + "/" + seen.size() + "/" + seen.lastModifiedTime().toInstant()
-                : fingerprint(start);
-    }
-
-    static String fingerprint(byte[] start) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(start));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK has SHA-256
-        }
+    static String fingerprint(byte[] start, @Nullable Path file) throws IOException {
+        String hash = HexFormat.of().formatHex(OvaChecksums.digest("SHA-256").digest(start));
+        BasicFileAttributes seen =
+                file == null ? null : Files.readAttributes(file, BasicFileAttributes.class);
+        return seen != null && seen.isRegularFile()
+                ? hash + "/" + seen.size() + "/" + seen.lastModifiedTime().toInstant()
+                : hash;
     }
 }
