@@ -379,11 +379,8 @@ final class DevCluster {
     /** Creates the volume {@code demo} if it is missing. */
     void makeVolume(String size) {
         ClusterClient client = client();
-        var volumes = client.call(Api.listVolumes(null));
-        for (Schemas.Volume volume : volumes) {
-            if (volume.name().equals(VOLUME)) {
-                return;
-            }
+        if (client.call(Api.listVolumes(null)).stream().anyMatch(v -> v.name().equals(VOLUME))) {
+            return;
         }
         client.send(
                 Api.createVolume(
@@ -441,7 +438,9 @@ final class DevCluster {
             out.printf("  nvme disconnect -n %s%n%n", target.replaceFirst("^iqn", "nqn"));
         }
         if (hasVolume) {
-            printUrl(out, url);
+            out.printf("QEMU:%n");
+            out.printf("  qemu-img info %s%n", url);
+            out.printf("  qemu-system-x86_64 -m 1G -drive file=%s,format=raw,if=virtio%n%n", url);
         }
         out.printf("libiscsi:%n");
         out.printf("  iscsi-ls --show-luns iscsi://%s%n", first);
@@ -449,11 +448,5 @@ final class DevCluster {
             out.printf("  iscsi-inq %s%n", url);
         }
         out.println();
-    }
-
-    private static void printUrl(PrintWriter out, String url) {
-        out.printf("QEMU:%n");
-        out.printf("  qemu-img info %s%n", url);
-        out.printf("  qemu-system-x86_64 -m 1G -drive file=%s,format=raw,if=virtio%n%n", url);
     }
 }

@@ -162,7 +162,7 @@ public final class DevCommand implements Runnable {
             cluster = DevCluster.make(directory, nodes, address, portOffset, devices, deviceSize);
             layout.choose(directory, Files.exists(cluster.node(1).log()));
             if (transport != null) {
-                new DevTransport(directory).choose(transport);
+                new DevOverrides(directory).chooseTransport(transport);
             }
             saveEventLoops();
             if (secure) {
@@ -250,15 +250,15 @@ public final class DevCommand implements Runnable {
         if (!heap.matches("[1-9][0-9]{0,6}[mMgG]")) {
             throw invocation.usage("--heap " + heap + ": write for example 768m");
         }
-        if (eventLoops != null && (eventLoops < 1 || eventLoops > DevEventLoops.MAX)) {
+        if (eventLoops != null && (eventLoops < 1 || eventLoops > DevOverrides.EVENT_LOOPS_MAX)) {
             throw invocation.usage(
-                    "--event-loops " + eventLoops + ": give 1 to " + DevEventLoops.MAX);
+                    "--event-loops " + eventLoops + ": give 1 to " + DevOverrides.EVENT_LOOPS_MAX);
         }
     }
 
     private void saveEventLoops() throws IOException {
         if (eventLoops != null) {
-            new DevEventLoops(directory).choose(eventLoops);
+            new DevOverrides(directory).chooseEventLoops(eventLoops);
         }
     }
 

@@ -9,7 +9,6 @@ import io.ashlar.common.load.IscsiInitiator;
 import io.ashlar.common.load.NvmeInitiator;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -105,9 +104,7 @@ final class DevLoad {
         String target = client.send(Api.showStatus()).json().path("target").asString();
         if (isNvme) {
             return NvmeInitiator.connect(
-                    new InetSocketAddress(
-                            settings.addressOf(node),
-                            DevSettings.NVME_PORT + settings.portOffset()),
+                    settings.socket(node, DevSettings.NVME_PORT),
                     target.replaceFirst("^iqn", "nqn"),
                     Math.toIntExact(made.id()),
                     made.logicalBlockBytes());
@@ -117,8 +114,7 @@ final class DevLoad {
             throw new IOException("no host sees volume " + volume + " any more");
         }
         return new IscsiInitiator(
-                new InetSocketAddress(
-                        settings.addressOf(node), DevSettings.ISCSI_PORT + settings.portOffset()),
+                settings.socket(node, DevSettings.ISCSI_PORT),
                 target,
                 lun,
                 made.logicalBlockBytes());

@@ -135,8 +135,9 @@ final class DevNode {
         }
         Files.createDirectories(directory.resolve("tmp"));
         String security = new DevSecurity(directory.resolveSibling(""), settings).section();
-        String transport = new DevTransport(directory.resolveSibling("")).section();
-        String loops = new DevEventLoops(directory.resolveSibling("")).section();
+        var overrides = new DevOverrides(directory.resolveSibling(""));
+        String transport = overrides.read(DevOverrides.TRANSPORT);
+        String loops = overrides.read(DevOverrides.EVENT_LOOPS);
         Files.writeString(
                 directory.resolve("node.yaml"),
                 configuration(bootstrap) + loops + nbdPort() + transport + security);
@@ -144,19 +145,21 @@ final class DevNode {
 
     /** Its current data directories, one per device. */
     private List<Path> dataDirectories() {
-        return IntStream.rangeClosed(1, devices()).mapToObj(this::newest).toList();
+        return IntStream.rangeClosed(1, devices())
+                .mapToObj(device -> data(device, newestGeneration(device)))
+                .toList();
     }
 
     private int devices() {
         return isWitness() ? 0 : settings.devices();
     }
 
-    private Path newest(int device) {
+    private int newestGeneration(int device) {
         int generation = 1;
         while (Files.isDirectory(data(device, generation + 1))) {
             generation++;
         }
-        return data(device, generation);
+        return generation;
     }
 
     private Path data(int device, int generation) {
@@ -170,11 +173,8 @@ final class DevNode {
      */
     void wipe() throws IOException {
         for (int device = 1; device <= devices(); device++) {
-            Path lost = newest(device);
-            int generation = 1;
-            while (!data(device, generation).equals(lost)) {
-                generation++;
-            }
+            int generation = newestGeneration(device);
+            Path lost = data(device, generation);
             Path replacement = Files.createDirectories(data(device, generation + 1));
             for (String marker : replacementMarkers(lost)) {
                 Files.writeString(replacement.resolve(marker), "");

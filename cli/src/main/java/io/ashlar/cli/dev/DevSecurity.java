@@ -119,7 +119,7 @@ record DevSecurity(Path directory, DevSettings settings) {
                         ? SavedText.decode(Files.readAllBytes(sectionFile()))
                         : SECTION;
         // Shared memory needs no encryption. A file that the user has edited is used as it is.
-        return section.equals(SECTION) && new DevTransport(directory).isChosen()
+        return section.equals(SECTION) && new DevOverrides(directory).hasTransport()
                 ? SECTION.replace("}", ", encryptData: false}")
                 : section;
     }

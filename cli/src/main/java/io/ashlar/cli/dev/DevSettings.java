@@ -1,12 +1,14 @@
 package io.ashlar.cli.dev;
 
 import io.ashlar.cli.common.CliException;
+import io.ashlar.common.files.DurableFile;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -79,16 +81,8 @@ record DevSettings(
     }
 
     void write(Path directory) throws IOException {
-        Path temporary = directory.resolve(FILE + ".new");
-        // Without DSYNC the file could be empty after a power failure.
-        Files.write(
-                temporary,
-                MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(this),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.DSYNC);
-        Files.move(temporary, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+        byte[] json = MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(this);
+        DurableFile.write(directory.resolve(FILE), json, DurableFile.PUBLIC);
     }
 
     /** The number of nodes, voting or not. */
@@ -114,10 +108,12 @@ record DevSettings(
 
     /** The API URLs of all nodes. */
     String apiUrls() {
-        StringBuilder urls = new StringBuilder();
-        for (int node = 1; node <= total(); node++) {
-            urls.append(urls.isEmpty() ? "" : ",").append("http://").append(at(node, API_PORT));
-        }
-        return urls.toString();
+        return IntStream.rangeClosed(1, total())
+                .mapToObj(node -> "http://" + at(node, API_PORT))
+                .collect(Collectors.joining(","));
+    }
+
+    InetSocketAddress socket(int node, int port) {
+        return new InetSocketAddress(addressOf(node), port + portOffset);
     }
 }

@@ -46,11 +46,11 @@ class DevNodeTest {
     void keepsTheChosenTransportUntilAnotherIsChosen() throws Exception {
         DevNode node = new DevNode(SETTINGS, directory, 2);
         new DevSecurity(directory, SETTINGS).enable(SETTINGS.total());
-        new DevTransport(directory).choose("ucx");
+        new DevOverrides(directory).chooseTransport("ucx");
         node.prepare(true);
         Path file = directory.resolve("node2/node.yaml");
         assertThat(file).content().contains("\ntransport: ucx\n", "encryptData: false");
-        new DevTransport(directory).choose("tcp");
+        new DevOverrides(directory).chooseTransport("tcp");
         node.prepare(true);
         assertThat(file).content().doesNotContain("transport", "encryptData");
     }
@@ -62,7 +62,7 @@ class DevNodeTest {
         node.prepare(true);
         assertThat(file).content().doesNotContain("eventLoops");
         for (int count : new int[] {4, 2}) {
-            new DevEventLoops(directory).choose(count);
+            new DevOverrides(directory).chooseEventLoops(count);
             node.prepare(true);
             assertThat(ConfigurationFile.read(file).eventLoops()).isEqualTo(count);
         }
