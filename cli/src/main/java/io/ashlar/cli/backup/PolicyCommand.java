@@ -5,7 +5,6 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
-import io.ashlar.cli.common.TimeSpan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -103,21 +102,17 @@ final class PolicyCommand {
         }
 
         Schemas.SetBackupPolicy request(Connection connection, @Nullable List<String> volumes) {
-            String offset = at;
             return new Schemas.SetBackupPolicy(
                     repository,
                     withoutEmpty(volumes),
-                    every == null ? null : connection.seconds(every),
-                    offset == null
-                            ? null
-                            : TimeSpan.secondsOfDay(offset)
-                                    .orElseGet(() -> connection.seconds(offset)),
+                    connection.optionalSeconds(every),
+                    connection.offsetSeconds(at),
                     last,
                     daily,
                     weekly,
                     monthly,
                     connection.bytes(rate),
-                    verifyEvery == null ? null : connection.seconds(verifyEvery),
+                    connection.optionalSeconds(verifyEvery),
                     withoutEmpty(labels),
                     project,
                     forgetLost ? true : null);

@@ -100,21 +100,19 @@ final class WaitOption {
             await(connection, fills.get());
         }
         connection.print(
-                json,
-                () ->
-                        fills.get().stream()
-                                .map(fill ->
-                                        "volume "
-                                                + fill.volume()
-                                                + (isWanted
-                                                        ? " is complete"
-                                                        : " can be used now; job "
-                                                                + fill.job()
-                                                                + " fills it from "
-                                                                + PrintableText.escape(
-                                                                        fill.source()))
-                                                + "\n")
-                                .collect(Collectors.joining()));
+                json, () -> fills.get().stream().map(this::describe).collect(Collectors.joining()));
+    }
+
+    private String describe(Schemas.Fill fill) {
+        return "volume "
+                + fill.volume()
+                + (isWanted
+                        ? " is complete"
+                        : " can be used now; job "
+                                + fill.job()
+                                + " fills it from "
+                                + PrintableText.escape(fill.source()))
+                + "\n";
     }
 
     private static void await(Connection connection, List<Schemas.Fill> fills) {

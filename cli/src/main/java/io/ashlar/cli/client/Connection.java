@@ -137,4 +137,9 @@ public class Connection extends Invocation {
     public @Nullable Long optionalSeconds(@Nullable String text) {
         return text == null ? null : seconds(text);
     }
+
+    /** Also accepts a time of day, such as 02:00. */
+    public @Nullable Long offsetSeconds(@Nullable String text) {
+        return text == null ? null : TimeSpan.secondsOfDay(text).orElseGet(() -> seconds(text));
+    }
 }

@@ -164,23 +164,12 @@ public final class HostCommand {
         }
         String secret = secretFile == null ? null : SecretFile.read(secretFile);
         String mutual = mutualSecretFile == null ? null : SecretFile.read(mutualSecretFile);
-        JsonNode json =
-                change(
-                        connection,
-                        none
-                                ? Api.removeChap(host, force.isForced)
-                                : Api.setChap(
-                                        host,
-                                        new Schemas.HostChap(secret, mutual),
-                                        force.isForced));
-        connection.print(
-                json,
-                () ->
-                        "host "
-                                + host
-                                + (none
-                                        ? " logs in without a secret\n"
-                                        : " must log in by CHAP\n"));
+        var call =
+                none
+                        ? Api.removeChap(host, force.isForced)
+                        : Api.setChap(host, new Schemas.HostChap(secret, mutual), force.isForced);
+        String result = none ? " logs in without a secret\n" : " must log in by CHAP\n";
+        connection.print(change(connection, call), () -> "host " + host + result);
     }
 
     @Command(
@@ -215,21 +204,19 @@ public final class HostCommand {
         String key = source.key(connection, NvmeKey.Kind.DHCHAP);
         String controllerKey = KeySource.key(NvmeKey.Kind.DHCHAP, controllerFile, mutual);
         var keys = new Schemas.HostDhchap(key, controllerKey);
-        JsonNode json =
-                change(
-                        connection,
-                        key == null
-                                ? Api.removeDhchap(host, force.isForced)
-                                : Api.setDhchap(host, keys, force.isForced));
+        var call =
+                key == null
+                        ? Api.removeDhchap(host, force.isForced)
+                        : Api.setDhchap(host, keys, force.isForced);
         String text =
                 "host "
                         + host
                         + (key == null
                                 ? " has no DH-HMAC-CHAP key\n"
                                 : " must authenticate with DH-HMAC-CHAP\n");
-        printKeys(
+        changeKeys(
                 connection,
-                json,
+                call,
                 text,
                 source.generates ? key : null,
                 mutual ? controllerKey : null);
@@ -248,25 +235,23 @@ public final class HostCommand {
             @Mixin KeySource source,
             @Mixin Force force) {
         String key = source.key(connection, NvmeKey.Kind.TLS);
-        JsonNode json =
-                change(
-                        connection,
-                        key == null
-                                ? Api.removeTls(host, force.isForced)
-                                : Api.setTls(host, new Schemas.HostTls(key), force.isForced));
+        var call =
+                key == null
+                        ? Api.removeTls(host, force.isForced)
+                        : Api.setTls(host, new Schemas.HostTls(key), force.isForced);
         String text =
                 "host " + host + (key == null ? " has no TLS key\n" : " must connect with TLS\n");
-        printKeys(connection, json, text, source.generates ? key : null, null);
+        changeKeys(connection, call, text, source.generates ? key : null, null);
     }
 
-    /** Prints the result with the keys that were generated here. */
-    private static void printKeys(
+    /** Sends a change, and prints the result with the keys that were generated here. */
+    private static void changeKeys(
             Connection connection,
-            JsonNode host,
+            Call<Schemas.Host> call,
             String result,
             @Nullable String key,
             @Nullable String controllerKey) {
-        ObjectNode json = (ObjectNode) host;
+        ObjectNode json = (ObjectNode) change(connection, call);
         StringBuilder text = new StringBuilder(result);
         if (key != null) {
             json.put("key", key);
@@ -292,12 +277,9 @@ public final class HostCommand {
             @Parameters(paramLabel = "NQN", description = "Its NVMe qualified name.") String nqn,
             @Option(names = "--remove", description = "Remove the NQN.") boolean remove,
             @Mixin Force force) {
-        JsonNode json =
-                change(
-                        connection,
-                        remove ? Api.removeNqn(host, nqn) : Api.addNqn(host, nqn, force.isForced));
+        var call = remove ? Api.removeNqn(host, nqn) : Api.addNqn(host, nqn, force.isForced);
         connection.print(
-                json,
+                change(connection, call),
                 () -> "host " + host + " is " + (remove ? "not " : "") + nqn + " with NVMe\n");
     }
 

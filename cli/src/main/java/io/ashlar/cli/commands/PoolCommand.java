@@ -11,10 +11,8 @@ import io.ashlar.cli.text.VolumeText;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -121,31 +119,23 @@ public final class PoolCommand {
         @Nullable String fragmentClass;
 
         Schemas.PoolSettings request(Connection connection) {
-            if (Stream.of(
+            var request =
+                    new Schemas.PoolSettings(
                             compression,
                             groups,
                             replicas,
                             inSyncMin,
                             code,
-                            coldAfter,
-                            sites,
+                            connection.optionalSeconds(coldAfter),
+                            force ? Boolean.TRUE : null,
+                            sites(sites),
                             deviceClass,
-                            fragmentClass)
-                    .allMatch(Objects::isNull)) {
+                            fragmentClass);
+            if (request.equals(Schemas.PoolSettings.builder().force(request.force()).build())) {
                 throw CliException.usage(
                         "nothing to change; give --compression, --replicas, --in-sync-min, --groups, --code, --cold-after, --sites, --class or --fragment-class");
             }
-            return new Schemas.PoolSettings(
-                    compression,
-                    groups,
-                    replicas,
-                    inSyncMin,
-                    code,
-                    connection.optionalSeconds(coldAfter),
-                    force ? Boolean.TRUE : null,
-                    sites(sites),
-                    deviceClass,
-                    fragmentClass);
+            return request;
         }
     }
 

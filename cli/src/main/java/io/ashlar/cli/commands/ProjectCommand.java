@@ -10,7 +10,9 @@ import io.ashlar.cli.text.Table;
 import io.ashlar.cli.text.Words;
 import io.ashlar.common.ByteSize;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -69,12 +71,8 @@ public final class ProjectCommand {
         private @Nullable String lockMax;
 
         boolean isEmpty() {
-            return capacity == null
-                    && volumes == null
-                    && snapshots == null
-                    && hosts == null
-                    && snapshotCapacity == null
-                    && lockMax == null;
+            return Stream.of(capacity, volumes, snapshots, hosts, snapshotCapacity, lockMax)
+                    .allMatch(Objects::isNull);
         }
 
         /** Takes the quotas that have no option from {@code present}, their JSON. */

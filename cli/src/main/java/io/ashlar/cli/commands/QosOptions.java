@@ -52,9 +52,7 @@ public final class QosOptions {
         }
         Schemas.Qos wanted =
                 new Schemas.Qos(
-                        iops,
-                        connection.bytes(bandwidth),
-                        burst == null ? null : connection.seconds(burst));
+                        iops, connection.bytes(bandwidth), connection.optionalSeconds(burst));
         connection.print(
                 limit.apply(wanted), qos -> name + " is limited to " + VolumeText.qos(qos) + "\n");
     }

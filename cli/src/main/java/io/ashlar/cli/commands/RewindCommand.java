@@ -10,7 +10,6 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoField;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +26,7 @@ import picocli.CommandLine.Parameters;
             "Unmount the volume first: a host that has it mounted does not expect its contents to"
                     + " change."
         })
-final class RewindCommand implements Callable<Integer> {
+final class RewindCommand implements Runnable {
     /** UTC unless the text has an offset. */
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder()
@@ -55,7 +54,7 @@ final class RewindCommand implements Callable<Integer> {
     private @Nullable String by;
 
     @Override
-    public Integer call() {
+    public void run() {
         Instant time = time();
         connection.change(
                 Action.deleting(
@@ -75,7 +74,6 @@ final class RewindCommand implements Callable<Integer> {
                                 + " again; snapshot "
                                 + done.kept()
                                 + " keeps what it showed\n");
-        return 0;
     }
 
     private Instant time() {

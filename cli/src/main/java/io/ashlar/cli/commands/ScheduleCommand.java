@@ -6,7 +6,6 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
-import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.text.VolumeText;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,9 +74,7 @@ final class ScheduleCommand {
                 new Schemas.SetSchedule(
                         volumes,
                         connection.seconds(every),
-                        at == null
-                                ? null
-                                : TimeSpan.secondsOfDay(at).orElseGet(() -> connection.seconds(at)),
+                        connection.offsetSeconds(at),
                         keep,
                         connection.optionalSeconds(lock));
         var call = Api.setSchedule(name, wanted);

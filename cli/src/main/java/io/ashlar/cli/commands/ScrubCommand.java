@@ -102,25 +102,19 @@ public final class ScrubCommand {
                         .column("INCONSISTENT", node -> node.getValue().inconsistent())
                         .column("LOST", node -> node.getValue().unrecoverable().size())
                         .render());
-        state.nodes()
-                .values()
-                .forEach(node -> {
-                    node.problems()
-                            .forEach((problem, count) ->
-                                    text.append(count)
-                                            .append(" ended early: ")
-                                            .append(problem)
-                                            .append('\n'));
-                    for (Schemas.Lost lost : node.unrecoverable()) {
-                        text.append("no replica is intact: ")
-                                .append(lost.bytes())
-                                .append(" bytes at ")
-                                .append(lost.offset())
-                                .append(" of volume ")
-                                .append(lost.volume())
-                                .append("; write them again, or restore them\n");
-                    }
-                });
+        for (Schemas.NodeScrub node : state.nodes().values()) {
+            node.problems()
+                    .forEach((why, count) -> text.append(count + " ended early: " + why + "\n"));
+            for (Schemas.Lost lost : node.unrecoverable()) {
+                text.append("no replica is intact: ")
+                        .append(lost.bytes())
+                        .append(" bytes at ")
+                        .append(lost.offset())
+                        .append(" of volume ")
+                        .append(lost.volume())
+                        .append("; write them again, or restore them\n");
+            }
+        }
         return text.toString();
     }
 

@@ -10,7 +10,6 @@ import io.ashlar.cli.client.SnapshotName;
 import io.ashlar.cli.text.ExtentText;
 import io.ashlar.cli.text.VolumeText;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -160,11 +159,12 @@ public final class SnapshotCommand {
         var request = new Schemas.LabelVolume(LabelOptions.changes(connection, labels, removed));
         connection.print(
                 Api.labelSnapshot(which.volume(), which.name(), request),
-                snapshot -> {
-                    Map<String, String> now =
-                            Objects.requireNonNullElse(snapshot.labels(), Map.of());
-                    return "snapshot " + which + " has the labels " + VolumeText.labels(now) + "\n";
-                });
+                snapshot ->
+                        "snapshot "
+                                + which
+                                + " has the labels "
+                                + VolumeText.labels(snapshot.labels())
+                                + "\n");
     }
 
     @Command(name = "protect", description = "Protect a snapshot from deletion.")

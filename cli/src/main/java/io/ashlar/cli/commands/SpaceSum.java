@@ -4,7 +4,6 @@ import io.ashlar.api.Call;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.RetryingClient;
-import io.ashlar.cli.common.CliException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -32,14 +31,10 @@ final class SpaceSum {
             RetryingClient retrying = new RetryingClient(client);
             return sum(offset -> retrying.call(partFrom.apply(offset)));
         }
-        var sum = new CompletableFuture<Long>();
-        Thread.startVirtualThread(() -> {
-            try {
-                sum.complete(sum(offset -> client.call(partFrom.apply(offset))));
-            } catch (CliException e) {
-                sum.completeExceptionally(e);
-            }
-        });
+        var sum =
+                CompletableFuture.supplyAsync(
+                        () -> sum(offset -> client.call(partFrom.apply(offset))),
+                        Thread::startVirtualThread);
         try {
             return sum.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {

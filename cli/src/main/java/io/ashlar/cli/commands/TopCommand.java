@@ -3,7 +3,6 @@ package io.ashlar.cli.commands;
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Connection;
-import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.SlowestTable;
 import io.ashlar.cli.text.StagesTable;
 import io.ashlar.cli.text.Table;
@@ -15,7 +14,6 @@ import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -32,7 +30,7 @@ import picocli.CommandLine.Option;
             "Latency is measured at the volume's owner; a node's figures cover the volumes that"
                     + " it owns. 'others' are flushes, trims and reservation changes."
         })
-public final class TopCommand implements Callable<Integer> {
+public final class TopCommand implements Runnable {
     private static final int INTERVAL_MAX = 30;
     private static final int SINCE_SECONDS_MAX = 900;
     private static final int SLOWEST_ROWS_MAX = 500;
@@ -97,12 +95,13 @@ public final class TopCommand implements Callable<Integer> {
     private boolean isOtlp;
 
     @Override
-    public Integer call() {
+    public void run() {
         if (interval < 1 || interval > INTERVAL_MAX || rows < 1) {
             throw connection.usage("--interval takes 1 to " + INTERVAL_MAX + ", --rows at least 1");
         }
         if (isSlowest) {
-            return printSlowest();
+            printSlowest();
+            return;
         }
         if (since != null || isOtlp) {
             throw connection.usage("--since and --otlp need --slowest");
@@ -127,10 +126,9 @@ public final class TopCommand implements Callable<Integer> {
                         reply, activity -> text(activity, rows, isByStage, Integer.MAX_VALUE));
             }
         } while (!isOnce && !out.checkError());
-        return CliException.EXIT_OK;
     }
 
-    private int printSlowest() {
+    private void printSlowest() {
         long seconds = since == null ? 60 : connection.seconds(since);
         if (seconds < 1 || seconds > SINCE_SECONDS_MAX || rows > SLOWEST_ROWS_MAX) {
             throw connection.usage("--since takes 1s to 15min, --rows at most " + SLOWEST_ROWS_MAX);
@@ -141,7 +139,6 @@ public final class TopCommand implements Callable<Integer> {
         } else {
             connection.print(reply, SlowestTable::of);
         }
-        return CliException.EXIT_OK;
     }
 
     public static String text(Schemas.Activity activity, int rows, boolean isByStage, int width) {

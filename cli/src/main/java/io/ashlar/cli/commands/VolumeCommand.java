@@ -476,7 +476,12 @@ public final class VolumeCommand {
         var changes = LabelOptions.changes(connection, labels, removed);
         connection.print(
                 Api.labelVolume(name, new Schemas.LabelVolume(changes)),
-                volume -> "volume " + name + " has the labels " + VolumeText.labels(volume) + "\n");
+                volume ->
+                        "volume "
+                                + name
+                                + " has the labels "
+                                + VolumeText.labels(volume.labels())
+                                + "\n");
     }
 
     @Command(

@@ -19,10 +19,6 @@ public final class CliException extends RuntimeException {
 
     private final String apiCode;
 
-    private CliException(int exitCode, String message) {
-        this(exitCode, message, "");
-    }
-
     private CliException(int exitCode, String message, String apiCode) {
         super(message);
         this.apiCode = apiCode;
@@ -30,15 +26,15 @@ public final class CliException extends RuntimeException {
     }
 
     public static CliException failed(String message) {
-        return new CliException(EXIT_FAILED, message);
+        return new CliException(EXIT_FAILED, message, "");
     }
 
     public static CliException usage(String message) {
-        return new CliException(EXIT_USAGE, message);
+        return new CliException(EXIT_USAGE, message, "");
     }
 
     public static CliException unreachable(String message) {
-        return new CliException(EXIT_UNREACHABLE, message);
+        return new CliException(EXIT_UNREACHABLE, message, "");
     }
 
     public int exitCode() {

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Parses durations: {@code 90s}, {@code 10min}, {@code 1 hour}, {@code 1h30m}, {@code 1.5h}. */
 public final class TimeSpan {
@@ -58,7 +59,7 @@ public final class TimeSpan {
                 : Optional.empty();
     }
 
-    private static @org.jspecify.annotations.Nullable Long unit(String word) {
+    private static @Nullable Long unit(String word) {
         return switch (word) {
             case "s", "sec", "secs", "second", "seconds" -> SECONDS.get("s");
             case "m", "min", "mins", "minute", "minutes" -> SECONDS.get("min");

@@ -80,7 +80,7 @@ public final class MirrorCommand {
                         settings.peer,
                         volumes,
                         settings.pool,
-                        settings.rpo == null ? null : connection.seconds(settings.rpo),
+                        connection.optionalSeconds(settings.rpo),
                         connection.bytes(settings.rate),
                         null,
                         settings.snapshots);

@@ -2,8 +2,8 @@ package io.ashlar.cli.setup;
 
 import io.ashlar.cli.client.NodeFile;
 import io.ashlar.cli.common.Invocation;
+import io.ashlar.common.HostPort;
 import io.netty.util.NetUtil;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -172,10 +172,7 @@ abstract sealed class SetupOptions {
 
     /** ADDRESS:PORT, with the port offset. */
     String at(InetAddress host, int port) {
-        String literal = host.getHostAddress();
-        return (host instanceof Inet6Address ? "[" + literal + "]" : literal)
-                + ":"
-                + (port + portOffset);
+        return new HostPort(host.getHostAddress(), port + portOffset).toString();
     }
 
     /** A server needs disks, and a witness cannot have any. */

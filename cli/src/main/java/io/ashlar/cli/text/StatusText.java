@@ -331,7 +331,7 @@ public final class StatusText {
         text.add("health", word(volume.health()));
         text.format("owner", "node %s, access epoch %s", volume.owner(), volume.accessEpoch());
         text.add("attached by", attachedBy(volume));
-        text.add("labels", VolumeText.labels(volume));
+        text.add("labels", VolumeText.labels(volume.labels()));
         text.add("encrypted", Boolean.TRUE.equals(volume.encrypted()) ? "yes" : null);
         text.format("durability", "%s, on the disks after a flush", volume.durability());
         text.add("limits", VolumeText.qos(volume.qos()));

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Queries and configures the terminal through {@code stty}, because Java has no API for that. */
 public final class Terminal {
@@ -105,11 +104,9 @@ public final class Terminal {
     }
 
     /** Waits for the key; false at end of input. */
-    public static boolean isQuit(@Nullable InputStream in) {
+    public static boolean isQuit(InputStream in) {
         try {
-            int letter = 0;
-            while (in != null && letter >= 0) {
-                letter = in.read();
+            for (int letter = in.read(); letter >= 0; letter = in.read()) {
                 if (letter == 'q' || letter == 'Q') {
                     return true;
                 }

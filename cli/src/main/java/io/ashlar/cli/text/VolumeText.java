@@ -19,15 +19,13 @@ public final class VolumeText {
     private VolumeText() {}
 
     /** {@code key=value} with blanks between; a dash if there are none. */
-    public static String labels(Schemas.Volume volume) {
-        return volume.labels() == null ? "-" : labels(volume.labels());
-    }
-
-    public static String labels(Map<String, String> labels) {
-        return names(
-                labels.entrySet().stream()
-                        .map(label -> label.getKey() + "=" + label.getValue())
-                        .toList());
+    public static String labels(@Nullable Map<String, String> labels) {
+        return labels == null
+                ? "-"
+                : names(
+                        labels.entrySet().stream()
+                                .map(label -> label.getKey() + "=" + label.getValue())
+                                .toList());
     }
 
     /** The clause "; it is mapped to ..."; empty if the volume is not mapped. */
