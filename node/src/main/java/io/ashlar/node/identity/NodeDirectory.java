@@ -75,7 +75,7 @@ public final class NodeDirectory implements AutoCloseable {
             opened = true;
             return result;
         } catch (IOException e) {
-            throw diskProblem(directory, e);
+            throw StateFile.diskProblem(directory, e);
         } finally {
             if (!opened) {
                 closeQuietly(channel);
@@ -105,11 +105,11 @@ public final class NodeDirectory implements AutoCloseable {
             }
             return channel;
         } catch (IOException e) {
-            throw diskProblem(directory, e);
+            throw StateFile.diskProblem(directory, e);
         }
     }
 
-    private void checkFormat() throws IOException {
+    private void checkFormat() {
         if (!formats.exists()) {
             return;
         }
@@ -129,11 +129,7 @@ public final class NodeDirectory implements AutoCloseable {
      */
     public synchronized void noteFormat(int active) {
         if (active > format) {
-            try {
-                formats.write(Map.of("active", Integer.toString(active)));
-            } catch (IOException e) {
-                throw diskProblem(directory, e);
-            }
+            formats.write(Map.of("active", Integer.toString(active)));
             format = active;
         }
     }
@@ -194,35 +190,29 @@ public final class NodeDirectory implements AutoCloseable {
             return next;
         } catch (NumberFormatException e) {
             throw incarnation.damaged("'last' is not a number");
-        } catch (IOException e) {
-            throw diskProblem(directory, e);
         }
     }
 
     /** The directories in which a node last saw its devices. Does not take the lock. */
     public static Set<Path> usedDataDirectories(Path directory) {
-        return Set.copyOf(readDevices(directory, new StateFile(directory, DEVICES)).values());
+        return Set.copyOf(readDevices(new StateFile(directory, DEVICES)).values());
     }
 
     /** The devices of this node, each with the directory in which it was last seen. */
     public Map<DeviceId, Path> devices() {
-        return readDevices(directory, devices);
+        return readDevices(devices);
     }
 
-    private static Map<DeviceId, Path> readDevices(Path directory, StateFile devices) {
+    private static Map<DeviceId, Path> readDevices(StateFile devices) {
+        Map<DeviceId, Path> known = new LinkedHashMap<>();
         try {
-            Map<DeviceId, Path> known = new LinkedHashMap<>();
-            if (devices.exists()) {
-                devices.read()
-                        .forEach((id, path) ->
-                                known.put(new DeviceId(UUID.fromString(id)), Path.of(path)));
-            }
-            return known;
+            devices.read()
+                    .forEach((id, path) ->
+                            known.put(new DeviceId(UUID.fromString(id)), Path.of(path)));
         } catch (IllegalArgumentException e) {
             throw devices.damaged("a device's id is not a UUID");
-        } catch (IOException e) {
-            throw diskProblem(directory, e);
         }
+        return known;
     }
 
     /**
@@ -239,11 +229,7 @@ public final class NodeDirectory implements AutoCloseable {
         }
         Map<String, String> fields = new LinkedHashMap<>();
         updated.forEach((id, path) -> fields.put(id.toString(), path.toString()));
-        try {
-            devices.write(fields);
-        } catch (IOException e) {
-            throw diskProblem(directory, e);
-        }
+        devices.write(fields);
     }
 
     /**
@@ -251,41 +237,18 @@ public final class NodeDirectory implements AutoCloseable {
      * may look intact in the page cache and not be on the disk.
      */
     public synchronized void noteFailure(DeviceId device, String reason) {
-        try {
-            if (failureOf(device).isPresent()) {
-                return;
-            }
-            Map<String, String> known = failures.exists() ? failures.read() : Map.of();
-            Map<String, String> updated = new LinkedHashMap<>(known);
+        if (failureOf(device).isEmpty()) {
+            Map<String, String> updated = failures.read();
             String line = reason.lines().findFirst().orElse("");
-            updated.put(
-                    device.toString(),
-                    line.length() > REASON_MAX ? line.substring(0, REASON_MAX) : line);
+            updated.put(device.toString(), line.substring(0, Math.min(line.length(), REASON_MAX)));
             failures.write(updated);
-        } catch (IOException e) {
-            throw diskProblem(directory, e);
         }
     }
 
     /** The recorded failure of a device, if any. Running out of space does not count. */
     public Optional<String> failureOf(DeviceId device) {
-        try {
-            return failures.exists()
-                    ? Optional.ofNullable(failures.read().get(device.toString()))
-                            .filter(reason -> !RocksChunkDevice.mayOpenAgainAfter(reason))
-                    : Optional.empty();
-        } catch (IOException e) {
-            throw diskProblem(directory, e);
-        }
-    }
-
-    private static OperatorException diskProblem(Path directory, IOException e) {
-        return OperatorException.start(
-                directory
-                        + " cannot be written: "
-                        + (e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage())
-                        + "; free space on its disk and check its mode",
-                e);
+        return Optional.ofNullable(failures.read().get(device.toString()))
+                .filter(reason -> !RocksChunkDevice.mayOpenAgainAfter(reason));
     }
 
     private static void closeQuietly(FileChannel channel) {

@@ -1,19 +1,17 @@
 package io.ashlar.node.identity;
 
 import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.files.DurableFile;
 import io.ashlar.node.exit.OperatorException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * A small, human-readable state file of the node:
@@ -42,40 +40,29 @@ final class StateFile {
         return Files.exists(file);
     }
 
-    void write(Map<String, String> fields) throws IOException {
+    void write(Map<String, String> fields) {
         StringBuilder text = new StringBuilder("ashlar-" + kind + " " + VERSION + "\n");
         fields.forEach((key, value) -> text.append(key).append(' ').append(value).append('\n'));
         String checksum = checksum(text.toString());
         text.append("crc32c ").append(checksum).append('\n');
-        Path temporary = file.resolveSibling(file.getFileName() + ".new");
-        try (FileChannel out =
-                FileChannel.open(
-                        temporary,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = StandardCharsets.UTF_8.encode(text.toString());
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
-            }
-            out.force(true);
-        }
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel parent = FileChannel.open(file.resolveSibling(""))) {
-            parent.force(true);
+        try {
+            DurableFile.write(
+                    file, text.toString().getBytes(StandardCharsets.UTF_8), DurableFile.PRIVATE);
+        } catch (IOException e) {
+            throw diskProblem(file.resolveSibling(""), e);
         }
     }
 
     /**
-     * The fields, in file order.
+     * The fields, in file order; none if the file does not exist.
      *
-     * @throws OperatorException if the file is corrupt or has an unknown version
+     * @throws OperatorException if the file is unreadable, corrupt or has an unknown version
      */
-    Map<String, String> read() throws IOException {
-        if (Files.size(file) > BYTES_MAX) {
-            throw damaged("it is too long");
+    Map<String, String> read() {
+        if (!exists()) {
+            return new LinkedHashMap<>();
         }
-        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        String text = text();
         List<String> lines = text.lines().toList();
         String prefix = "ashlar-" + kind + " ";
         if (lines.size() < 2 || !lines.getFirst().startsWith(prefix)) {
@@ -105,13 +92,34 @@ final class StateFile {
         return fields;
     }
 
+    private String text() {
+        try {
+            if (Files.size(file) > BYTES_MAX) {
+                throw damaged("it is too long");
+            }
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw diskProblem(file.resolveSibling(""), e);
+        }
+    }
+
     /** A required field. */
-    String read(String key) throws IOException {
+    String read(String key) {
         String value = read().get(key);
         if (value == null) {
             throw damaged("'" + key + "' is missing");
         }
         return value;
+    }
+
+    static OperatorException diskProblem(Path directory, IOException e) {
+        String reason = Objects.requireNonNullElse(e.getMessage(), e.getClass().getSimpleName());
+        return OperatorException.start(
+                directory
+                        + " cannot be written: "
+                        + reason
+                        + "; free space on its disk and check its mode",
+                e);
     }
 
     OperatorException damaged(String how) {
@@ -125,10 +133,5 @@ final class StateFile {
     private static String checksum(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         return String.format(Locale.ROOT, "%08x", Crc32c.of(bytes, 0, bytes.length));
-    }
-
-    @Override
-    public String toString() {
-        return file.toString();
     }
 }
