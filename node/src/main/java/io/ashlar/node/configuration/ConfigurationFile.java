@@ -26,7 +26,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -183,7 +182,7 @@ public final class ConfigurationFile {
                 top.text(
                         "deviceQueue",
                         "auto, none or deadline",
-                        ConfigurationFile::queuePolicy,
+                        Section.oneOf(QueuePolicy::named),
                         QueuePolicy.AUTO),
                 Security.Tls.read(top, path(file)),
                 UcxSettings.read(top),
@@ -194,11 +193,6 @@ public final class ConfigurationFile {
                         : OptionalInt.empty(),
                 NodeLayout.read(top, isWitness, dataDirectories, path(file)),
                 SmartSettings.read(top, path(file)));
-    }
-
-    private static QueuePolicy queuePolicy(String text) {
-        return QueuePolicy.named(text)
-                .orElseThrow(() -> new IllegalArgumentException("there is no '" + text + "'"));
     }
 
     private static HostPort address(Section section, String key) {
@@ -238,10 +232,7 @@ public final class ConfigurationFile {
                         rdma));
     }
 
-    private static NodeConfiguration.FirstPool pool(@Nullable Section section) {
-        if (section == null) {
-            return new NodeConfiguration.FirstPool(64, 3, 2, Compression.NONE);
-        }
+    private static NodeConfiguration.FirstPool pool(Section section) {
         int groups = section.integer("placementGroups", 1, PLACEMENT_GROUPS_MAX, 64);
         if (Integer.bitCount(groups) != 1) {
             throw section.wrong("placementGroups", groups + " is not a power of two; write 64");
@@ -252,35 +243,22 @@ public final class ConfigurationFile {
                 section.text(
                         "compression",
                         "lz4 or none",
-                        ConfigurationFile::compression,
+                        Section.oneOf(Compression::named),
                         Compression.NONE);
         section.end();
         return new NodeConfiguration.FirstPool(groups, replicas, inSyncMin, compression);
     }
 
-    private static Compression compression(String text) {
-        return Compression.named(text)
-                .orElseThrow(() -> new IllegalArgumentException("there is no '" + text + "'"));
-    }
-
-    private static NodeConfiguration.Log log(
-            Path file, @Nullable Section section, Path metadataDirectory) {
+    private static NodeConfiguration.Log log(Path file, Section section, Path metadataDirectory) {
         Path absent = metadataDirectory.resolve("node.log");
-        if (section == null) {
-            return new NodeConfiguration.Log(absent, "info");
-        }
         Path logFile = section.text("file", "a file", path(file), absent);
         String level = section.text("level", "info", ConfigurationFile::level, "info");
         section.end();
         return new NodeConfiguration.Log(logFile, level);
     }
 
-    private static NodeConfiguration.Limits limits(@Nullable Section section, int devices) {
+    private static NodeConfiguration.Limits limits(Section section, int devices) {
         long cacheBytes = IndexCache.defaultBytes(devices);
-        if (section == null) {
-            return new NodeConfiguration.Limits(
-                    Long.MAX_VALUE, 2L << 30, 64L << 20, cacheBytes, NEARLY_FULL_PERCENT);
-        }
         NodeConfiguration.Limits limits =
                 new NodeConfiguration.Limits(
                         size(section, "deviceBytes", 1L << 20, Long.MAX_VALUE),

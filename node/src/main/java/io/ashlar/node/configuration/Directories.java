@@ -2,7 +2,6 @@ package io.ashlar.node.configuration;
 
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.Reason;
-import io.ashlar.node.exit.OperatorException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
@@ -72,29 +71,20 @@ public final class Directories {
         try {
             usable = Files.getFileStore(directory).getUsableSpace();
         } catch (IOException e) {
-            throw OperatorException.start(
-                    configuration.file()
-                            + ": "
-                            + key
-                            + ": "
-                            + directory
-                            + " is not readable: "
-                            + Reason.of(e)
-                            + "; check the disk",
-                    e);
+            throw configuration.refusal(
+                    key, directory + " is not readable: " + Reason.of(e) + "; check the disk", e);
         }
         if (usable < bytesMin) {
-            throw OperatorException.start(
-                    configuration.file()
-                            + ": "
-                            + key
-                            + ": the disk of "
+            throw configuration.refusal(
+                    key,
+                    "the disk of "
                             + directory
                             + " is full: "
                             + ByteSize.format(usable)
                             + " free, "
                             + ByteSize.format(bytesMin)
-                            + " needed; free space, or name a directory on another disk");
+                            + " needed; free space, or name a directory on another disk",
+                    null);
         }
     }
 }

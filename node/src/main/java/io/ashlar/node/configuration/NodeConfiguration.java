@@ -4,10 +4,15 @@ import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.DiskParts;
 import io.ashlar.chunkstore.QueuePolicy;
 import io.ashlar.common.Clock;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.cluster.Compression;
 import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.node.exit.OperatorException;
+import io.ashlar.node.identity.NodeDirectory;
+import io.ashlar.security.NodeCredentials;
+import io.ashlar.security.TlsDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -15,7 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SequencedMap;
 import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's validated configuration, as read by {@link ConfigurationFile}.
@@ -234,5 +242,42 @@ public record NodeConfiguration(
                 .map(voter ->
                         new io.ashlar.metadata.engine.Voter(voter.node(), voter.raft().toString()))
                 .toList();
+    }
+
+    /** The record with which a process of this node registers. */
+    public NodeRecord record(
+            long incarnation, UUID bootId, SequencedMap<DeviceId, Long> deviceBytes) {
+        return new NodeRecord(
+                node,
+                incarnation,
+                bootId,
+                failureDomain,
+                addresses.advertised(),
+                deviceBytes,
+                NodeRecord.AdminState.ACTIVE,
+                NodeRecord.Settings.NONE);
+    }
+
+    /**
+     * @throws OperatorException if the metadata directory is in use, or not this node's
+     */
+    public NodeDirectory openDirectory() {
+        return NodeDirectory.open(metadataDirectory, cluster, node);
+    }
+
+    /** The certificate names the address of the API first. */
+    public NodeCredentials.Settings credentials(Security.Tls tls) {
+        return new NodeCredentials.Settings(
+                new TlsDirectory(tls.directory()),
+                metadataDirectory,
+                cluster,
+                node,
+                Stream.concat(Stream.of(addresses.api().host()), tls.names().stream()).toList(),
+                tls.certificateLifetime());
+    }
+
+    /** An error of the start that names this file and one of its keys. */
+    public OperatorException refusal(String key, String problem, @Nullable Throwable cause) {
+        return OperatorException.start(file + ": " + key + ": " + problem, cause);
     }
 }

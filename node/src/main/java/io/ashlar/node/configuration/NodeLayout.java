@@ -85,14 +85,13 @@ public record NodeLayout(
             Function<String, T> parse) {
         Map<Path, T> values = new HashMap<>();
         Section section = top.optionalSection(key, "a mapping from data directories to " + form);
-        if (section != null) {
-            for (String name : section.keys()) {
-                Path disk = name.isBlank() ? Path.of("") : path.apply(name);
-                if (!disks.contains(disk)) {
-                    throw section.wrong(name, "is not in dataDirectories; write it as it is there");
-                }
-                values.put(disk, section.text(name, form, parse));
+
+        for (String name : section.keys()) {
+            Path disk = name.isBlank() ? Path.of("") : path.apply(name);
+            if (!disks.contains(disk)) {
+                throw section.wrong(name, "is not in dataDirectories; write it as it is there");
             }
+            values.put(disk, section.text(name, form, parse));
         }
         return values;
     }

@@ -5,11 +5,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * One YAML mapping of the configuration file. It tracks its path, so that errors name the file and
@@ -39,8 +40,7 @@ final class Section {
     /** Whether the key is present and not null. */
     boolean has(String key) {
         known.add(key);
-        JsonNode value = node.get(key);
-        return value != null && !value.isNull();
+        return node.hasNonNull(key);
     }
 
     boolean isText(String key, String text) {
@@ -48,12 +48,10 @@ final class Section {
     }
 
     private JsonNode required(String key, String form) {
-        known.add(key);
-        JsonNode value = node.get(key);
-        if (value == null || value.isNull()) {
+        if (!has(key)) {
             throw wrong(key, "missing; add " + form);
         }
-        return value;
+        return node.path(key);
     }
 
     /** A mapping below this one. */
@@ -65,9 +63,19 @@ final class Section {
         return new Section(file, place(key), value);
     }
 
-    /** A mapping that may be absent. */
-    @Nullable Section optionalSection(String key, String form) {
-        return has(key) ? section(key, form) : null;
+    /** A mapping that may be absent, and is then empty. */
+    Section optionalSection(String key, String form) {
+        return has(key)
+                ? section(key, form)
+                : new Section(file, place(key), MissingNode.getInstance());
+    }
+
+    /** A parser for one of several names. */
+    static <T> Function<String, T> oneOf(Function<String, Optional<T>> named) {
+        return text ->
+                named.apply(text)
+                        .orElseThrow(
+                                () -> new IllegalArgumentException("there is no '" + text + "'"));
     }
 
     /** The elements of a list, at least one. */
@@ -76,9 +84,7 @@ final class Section {
         if (!value.isArray() || value.isEmpty()) {
             throw wrong(key, "is not a list with at least one entry; write " + form);
         }
-        List<JsonNode> elements = new ArrayList<>();
-        value.forEach(elements::add);
-        return elements;
+        return value.valueStream().toList();
     }
 
     /** A list of mappings, at least one. */

@@ -15,9 +15,6 @@ public record SmartSettings(Path directory, boolean drainsFailing) {
 
     static SmartSettings read(Section top, Function<String, Path> path) {
         Section section = top.optionalSection("smart", "directory and drainFailing");
-        if (section == null) {
-            return DEFAULT;
-        }
         var settings =
                 new SmartSettings(
                         section.text("directory", "a directory", path, DEFAULT.directory),

@@ -12,9 +12,7 @@ public record UcxSettings(boolean usesSharedMemory, Optional<String> device) {
     /** Empty for TCP. The section is checked then too, so that it can stay in the file. */
     static Optional<UcxSettings> read(Section top) {
         boolean isWanted = top.text("transport", "tcp or ucx", UcxSettings::isUcx, false);
-        Section section = top.optionalSection("ucx", "device and sharedMemory");
-        UcxSettings settings =
-                section == null ? new UcxSettings(true, Optional.empty()) : readSection(section);
+        UcxSettings settings = readSection(top.optionalSection("ucx", "device and sharedMemory"));
         return isWanted ? Optional.of(settings) : Optional.empty();
     }
 

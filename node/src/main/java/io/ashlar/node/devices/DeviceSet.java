@@ -115,7 +115,7 @@ public final class DeviceSet implements AutoCloseable {
             complete = true;
             return devices;
         } catch (DeviceException e) {
-            throw OperatorException.start(String.valueOf(e.getMessage()), e);
+            throw OperatorException.start(e);
         } finally {
             if (!complete) {
                 devices.close();

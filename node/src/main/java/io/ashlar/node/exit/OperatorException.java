@@ -30,8 +30,13 @@ public final class OperatorException extends RuntimeException {
     }
 
     /** As {@link #start(String)}, with the cause for the log at debug level. */
-    public static OperatorException start(String message, Throwable cause) {
+    public static OperatorException start(String message, @Nullable Throwable cause) {
         return new OperatorException(EXIT_START, message, cause);
+    }
+
+    /** For a failure whose message already has the remedy. */
+    public static OperatorException start(RuntimeException cause) {
+        return start(String.valueOf(cause.getMessage()), cause);
     }
 
     public int exitCode() {

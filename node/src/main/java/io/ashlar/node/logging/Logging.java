@@ -77,11 +77,8 @@ public final class Logging {
         appender.setTriggeringPolicy(trigger);
         started(context, appender);
         if (!appender.isStarted()) {
-            throw OperatorException.start(
-                    configuration.file()
-                            + ": log.file: "
-                            + path
-                            + " cannot be written; check its disk and mode");
+            throw configuration.refusal(
+                    "log.file", path + " cannot be written; check its disk and mode", null);
         }
         return appender;
     }

@@ -90,7 +90,7 @@ public final class ControlPlaneStart {
         } catch (IOException e) {
             throw start.files.failure(e);
         } catch (EngineException | DeviceException e) {
-            throw OperatorException.start(String.valueOf(e.getMessage()), e);
+            throw OperatorException.start(e);
         }
         return start;
     }

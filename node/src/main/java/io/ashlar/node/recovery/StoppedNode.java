@@ -8,7 +8,6 @@ import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.DeviceId;
 import io.ashlar.metadata.ControlPlaneRepair;
 import io.ashlar.metadata.MetadataConfig;
-import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
@@ -48,11 +47,7 @@ public final class StoppedNode implements AutoCloseable {
         this.configuration = configuration;
         this.warnings = warnings;
         this.files = new MetadataFiles(configuration.metadataDirectory());
-        this.directory =
-                NodeDirectory.open(
-                        configuration.metadataDirectory(),
-                        configuration.cluster(),
-                        configuration.node());
+        this.directory = configuration.openDirectory();
         try {
             configuration.deviceDirectories().forEach(path -> open(path, nativeDirectory));
         } catch (RuntimeException e) {
@@ -82,7 +77,7 @@ public final class StoppedNode implements AutoCloseable {
             }
         } catch (DeviceException e) {
             if (!e.isDeviceBroken()) {
-                throw OperatorException.start(String.valueOf(e.getMessage()), e);
+                throw OperatorException.start(e);
             }
             warnings.accept("the device in " + path + " is left out: " + e.getMessage());
         }
@@ -95,20 +90,10 @@ public final class StoppedNode implements AutoCloseable {
             sizes.put(device.id(), device.space().sizeBytes());
             replicas.addAll(new StoredReplicas(device).survey());
         }
-        NodeRecord node =
-                new NodeRecord(
-                        configuration.node(),
-                        0,
-                        new UUID(0, 0),
-                        configuration.failureDomain(),
-                        configuration.addresses().advertised(),
-                        sizes,
-                        NodeRecord.AdminState.ACTIVE,
-                        NodeRecord.Settings.NONE);
         Optional<StateExport> export = ExportDirectory.newestOf(configuration);
         return new Survey(
                 configuration.cluster(),
-                node,
+                configuration.record(0, new UUID(0, 0), sizes),
                 key(),
                 log(),
                 export,

@@ -92,7 +92,7 @@ public final class NewNodeCheck {
             }
             return isUsed;
         } catch (DeviceException e) {
-            throw OperatorException.start(String.valueOf(e.getMessage()), e);
+            throw OperatorException.start(e);
         }
     }
 

@@ -40,7 +40,6 @@ import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.MetadataConfig;
 import io.ashlar.metadata.MetadataServer;
 import io.ashlar.metadata.cluster.Compression;
-import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.engine.Generation;
 import io.ashlar.metadata.healing.ControlLoop;
@@ -232,8 +231,7 @@ public final class NodeAssembly implements AutoCloseable {
         Optional<Ucx> ucx = configuration.ucx().map(settings -> opened("UCX", openUcx(settings)));
         UUID bootId = BootId.read();
         Path home = configuration.metadataDirectory();
-        var directory = NodeDirectory.open(home, configuration.cluster(), configuration.node());
-        opened("directory", directory);
+        var directory = opened("directory", configuration.openDirectory());
         run(new MetadataReserve(home).task());
         var devices =
                 DeviceSet.open(configuration, directory, descriptors.indexFiles(), clock, random);
@@ -349,15 +347,8 @@ public final class NodeAssembly implements AutoCloseable {
 
     private Registration register(Base base, MetadataClient metadata, Shard shard) {
         var record =
-                new NodeRecord(
-                        configuration.node(),
-                        base.self.incarnation(),
-                        base.bootId,
-                        configuration.failureDomain(),
-                        configuration.addresses().advertised(),
-                        base.devices.capacities(),
-                        NodeRecord.AdminState.ACTIVE,
-                        NodeRecord.Settings.NONE);
+                configuration.record(
+                        base.self.incarnation(), base.bootId, base.devices.capacities());
         var registration =
                 new Registration(
                         metadata,
@@ -633,7 +624,7 @@ public final class NodeAssembly implements AutoCloseable {
             Files.createDirectories(directory);
             return MetadataServer.start(start.config(), start.generation());
         } catch (io.ashlar.metadata.engine.EngineException e) {
-            throw OperatorException.start(String.valueOf(e.getMessage()), e);
+            throw OperatorException.start(e);
         } catch (IOException e) {
             throw OperatorException.start(
                     directory + " cannot be made: " + Reason.of(e) + "; check its disk and mode",
@@ -658,7 +649,7 @@ public final class NodeAssembly implements AutoCloseable {
         try {
             transport.start();
         } catch (IllegalStateException e) {
-            throw OperatorException.start(String.valueOf(e.getMessage()), e);
+            throw OperatorException.start(e);
         }
     }
 
@@ -690,7 +681,7 @@ public final class NodeAssembly implements AutoCloseable {
                     .ifPresent(
                             address -> opened("NBD server", NbdServer.start(api, clock, address)));
         } catch (IllegalStateException e) {
-            throw OperatorException.start(String.valueOf(e.getMessage()), e);
+            throw OperatorException.start(e);
         }
         run(operations.monitoring.eventRecorder.task());
         run(operations.monitoring.sampler.task(history::add));
@@ -726,7 +717,7 @@ public final class NodeAssembly implements AutoCloseable {
                                             path.startNvme(
                                                     portals, descriptors.nvmeConnections()))));
         } catch (IllegalStateException e) {
-            throw OperatorException.start(String.valueOf(e.getMessage()), e);
+            throw OperatorException.start(e);
         }
     }
 

@@ -55,15 +55,7 @@ public final class NodeSecurity {
     private NodeSecurity(NodeConfiguration configuration, Security.Tls settings, Clock clock) {
         this.configuration = configuration;
         this.settings = settings;
-        String api = configuration.addresses().api().host();
-        var wanted =
-                new NodeCredentials.Settings(
-                        new TlsDirectory(settings.directory()),
-                        configuration.metadataDirectory(),
-                        configuration.cluster(),
-                        configuration.node(),
-                        Stream.concat(Stream.of(api), settings.names().stream()).toList(),
-                        settings.certificateLifetime());
+        var wanted = configuration.credentials(settings);
         this.witness =
                 configuration.layout().isWitness()
                         ? Optional.of(new WitnessRenewal(configuration, wanted, clock))

@@ -51,8 +51,7 @@ final class Preflight {
                         new InetSocketAddress(portal.socketAddress().getAddress(), 0)));
         Optional<String> problem = portals.isEmpty() ? Optional.empty() : NvmeTarget.rdmaProblem();
         if (problem.isPresent()) {
-            throw OperatorException.start(
-                    configuration.file() + ": addresses.nvmeRdma: " + problem.get());
+            throw configuration.refusal("addresses.nvmeRdma", problem.get(), null);
         }
     }
 
@@ -64,33 +63,21 @@ final class Preflight {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
             socket.bind(probe);
-        } catch (BindException e) {
-            String message = String.valueOf(e.getMessage());
-            boolean foreign = message.contains("assign");
-            throw OperatorException.start(
-                    configuration.file()
-                            + ": addresses."
-                            + key
-                            + ": cannot listen on "
-                            + address
-                            + (foreign
-                                    ? ": this machine has no such address; correct it"
-                                    : ": the port is in use or not allowed ("
-                                            + message
-                                            + "); stop what listens there, or choose another"
-                                            + " port"),
-                    e);
         } catch (IOException e) {
-            throw OperatorException.start(
-                    configuration.file()
-                            + ": addresses."
-                            + key
-                            + ": cannot listen on "
-                            + address
-                            + ": "
-                            + e.getMessage()
-                            + "; choose another address",
-                    e);
+            throw configuration.refusal(
+                    "addresses." + key, "cannot listen on " + address + ": " + problem(e), e);
         }
+    }
+
+    private static String problem(IOException e) {
+        String message = String.valueOf(e.getMessage());
+        if (!(e instanceof BindException)) {
+            return message + "; choose another address";
+        }
+        return message.contains("assign")
+                ? "this machine has no such address; correct it"
+                : "the port is in use or not allowed ("
+                        + message
+                        + "); stop what listens there, or choose another port";
     }
 }

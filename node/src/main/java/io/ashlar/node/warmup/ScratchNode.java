@@ -135,12 +135,7 @@ final class ScratchNode implements AutoCloseable {
 
     /** Starts the node, and returns the record to register it with. */
     NodeRecord start(DataPath.Shared shared, FormatVersion format) {
-        NodeDirectory directory =
-                open(
-                        NodeDirectory.open(
-                                configuration.metadataDirectory(),
-                                configuration.cluster(),
-                                configuration.node()));
+        NodeDirectory directory = open(configuration.openDirectory());
         directory.noteFormat(format.number());
         DeviceSet devices =
                 open(
@@ -215,15 +210,7 @@ final class ScratchNode implements AutoCloseable {
             return Optional.empty();
         }
         var credentials =
-                new NodeCredentials(
-                        new NodeCredentials.Settings(
-                                new TlsDirectory(tls.directory()),
-                                configuration.metadataDirectory(),
-                                configuration.cluster(),
-                                configuration.node(),
-                                List.of(ANY_PORT.host()),
-                                tls.certificateLifetime()),
-                        InstantSource.system());
+                new NodeCredentials(configuration.credentials(tls), InstantSource.system());
         return Optional.of(
                 new TransportTls(credentials.tls(_ -> Optional.empty()), tls.encryptsData()));
     }
