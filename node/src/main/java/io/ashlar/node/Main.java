@@ -13,8 +13,7 @@ import io.ashlar.node.startup.Umask;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,20 +36,13 @@ public final class Main {
         Check.haltOnViolation();
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, error) -> LOG.error("uncaught exception on {}", thread.getName(), error));
-        AtomicReference<OperatorException> reason = new AtomicReference<>();
-        CountDownLatch end = new CountDownLatch(1);
+        var reason = new CompletableFuture<OperatorException>();
         NodeAssembly node;
         try {
             NodeConfiguration configuration = ConfigurationFile.read(file(arguments));
             Logging.configure(configuration);
             NativeLibraries.prepare(List.of(configuration.metadataDirectory().resolve("native")));
-            node =
-                    NodeAssembly.start(
-                            configuration,
-                            why -> {
-                                reason.compareAndSet(null, why);
-                                end.countDown();
-                            });
+            node = NodeAssembly.start(configuration, reason::complete);
         } catch (OperatorException e) {
             exit(e);
             return;
@@ -70,11 +62,7 @@ public final class Main {
                                 },
                                 "shutdown"));
         ServiceManager.notifyReady();
-        end.await();
-        OperatorException why = reason.get();
-        if (why != null) {
-            exit(why);
-        }
+        exit(reason.join());
     }
 
     private static Path file(String[] arguments) {

@@ -57,6 +57,11 @@ public final class DeviceSet implements AutoCloseable {
         Slot(Path path) {
             this.path = path;
         }
+
+        /** Empty if it is known to have failed. */
+        Optional<ChunkDevice> working() {
+            return failure == null ? Optional.ofNullable(device) : Optional.empty();
+        }
     }
 
     private final NodeConfiguration configuration;
@@ -346,13 +351,7 @@ public final class DeviceSet implements AutoCloseable {
 
     /** The devices that are not known to have failed. */
     public synchronized List<ChunkDevice> working() {
-        List<ChunkDevice> working = new ArrayList<>();
-        for (Slot slot : slots) {
-            if (slot.failure == null && slot.device != null) {
-                working.add(slot.device);
-            }
-        }
-        return working;
+        return slots.stream().flatMap(slot -> slot.working().stream()).toList();
     }
 
     /** Bytes of writes that are queued for the disks. Does not block. */
@@ -383,9 +382,7 @@ public final class DeviceSet implements AutoCloseable {
                         new LocalDevice(
                                 slot.id,
                                 slot.path,
-                                slot.failure == null
-                                        ? Optional.ofNullable(slot.device)
-                                        : Optional.empty(),
+                                slot.working(),
                                 Optional.ofNullable(slot.failure),
                                 configuration.indexDiskOf(slot.path)));
             }

@@ -15,8 +15,10 @@ import org.slf4j.LoggerFactory;
  * cannot continue after a failed write. The file {@code reserve} is preallocated, and shrinks in
  * steps while the file system is full. A program that keeps filling it exhausts the reserve too,
  * except for a remainder that lets the node restart.
+ *
+ * <p>The caller holds the directory's lock.
  */
-public final class MetadataReserve {
+public record MetadataReserve(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataReserve.class);
 
     private static final String FILE = "reserve";
@@ -39,13 +41,6 @@ public final class MetadataReserve {
 
     /** Between two releases, so that a writer which is about to hit ENOSPC is not fed them all. */
     private static final long RELEASE_PAUSE_MILLIS = 1000;
-
-    private final Path directory;
-
-    /** The caller holds the directory's lock. */
-    public MetadataReserve(Path directory) {
-        this.directory = directory;
-    }
 
     /**
      * Frees what a start needs, if the file system is full.

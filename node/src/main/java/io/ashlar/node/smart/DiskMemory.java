@@ -86,16 +86,10 @@ final class DiskMemory {
         // Release 0.5.0 saved no "hot", and its verdicts were based on heuristics.
         boolean mayBeMissed = reading.extent() == Reading.Extent.PARTIAL && former.hot() != null;
         if (mayBeMissed && severity(former) > severity(read)) {
-            return copy(read, read.name(), former.status(), former.problem(), wear, null);
+            return withVerdict(read, former.status(), former.problem(), wear);
         }
         return mayHaveWrapped && severity(read) == 0
-                ? copy(
-                        read,
-                        read.name(),
-                        DiskChecks.WORN,
-                        wear + " % of its endurance is used",
-                        wear,
-                        null)
+                ? withVerdict(read, DiskChecks.WORN, wear + " % of its endurance is used", wear)
                 : read;
     }
 
@@ -104,38 +98,17 @@ final class DiskMemory {
     }
 
     private static Schemas.Disk asLastSeen(Schemas.Disk disk, String name, @Nullable String why) {
-        return severity(disk) > 0
-                ? copy(disk, name, disk.status(), disk.problem(), disk.wearPercent(), why)
-                : copy(disk, name, DiskChecks.UNKNOWN, null, disk.wearPercent(), why);
+        var seen = disk.toBuilder().name(name).unanswered(why);
+        return (severity(disk) > 0 ? seen : seen.status(DiskChecks.UNKNOWN).problem(null)).build();
+    }
+
+    private static Schemas.Disk withVerdict(
+            Schemas.Disk read, String status, @Nullable String problem, @Nullable Long wear) {
+        return read.toBuilder().status(status).problem(problem).wearPercent(wear).build();
     }
 
     /** 0 for a disk without a known problem. */
     static int severity(Schemas.Disk disk) {
         return List.of(DiskChecks.WORN, DiskChecks.FAILING).indexOf(disk.status()) + 1;
-    }
-
-    private static Schemas.Disk copy(
-            Schemas.Disk disk,
-            String name,
-            String status,
-            @Nullable String problem,
-            @Nullable Long wear,
-            @Nullable String unanswered) {
-        return new Schemas.Disk(
-                name,
-                status,
-                problem,
-                disk.model(),
-                disk.serial(),
-                disk.slot(),
-                wear,
-                disk.sparePercent(),
-                disk.mediaErrors(),
-                disk.reallocatedSectors(),
-                disk.temperatureCelsius(),
-                disk.temperatureLimitCelsius(),
-                disk.reportedAt(),
-                disk.hot(),
-                unanswered);
     }
 }

@@ -11,7 +11,6 @@ import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalDevice;
 import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.node.configuration.SmartSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,23 +77,6 @@ public final class DiskMonitor {
     private volatile Set<DeviceId> failing = Set.of();
 
     public DiskMonitor(
-            SmartSettings settings,
-            Path metadataDirectory,
-            Supplier<List<LocalDevice>> devices,
-            Predicate<DeviceId> isSlow,
-            NodeId self,
-            ControlAccess control) {
-        this(
-                new SmartReports(settings.directory()),
-                settings.drainsFailing(),
-                metadataDirectory,
-                devices,
-                isSlow,
-                self,
-                control);
-    }
-
-    DiskMonitor(
             SmartReports reports,
             boolean drainsFailing,
             Path metadataDirectory,

@@ -12,13 +12,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The reports that {@code collect-smart} has written, one for each disk. */
-record SmartReports(Path directory, DiskFinder finder) {
+public record SmartReports(Path directory, DiskFinder finder) {
     /** Finds the sysfs directories of the disks that a directory is on. */
-    interface DiskFinder {
+    public interface DiskFinder {
         Collection<Path> disksOf(Path dataDirectory) throws IOException;
     }
 
-    SmartReports(Path directory) {
+    public SmartReports(Path directory) {
         this(directory, SmartReports::inSysfs);
     }
 

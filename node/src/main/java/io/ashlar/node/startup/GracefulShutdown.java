@@ -38,7 +38,13 @@ import org.slf4j.LoggerFactory;
  * transfers Raft leadership. Each step has a timeout of a few seconds; ordinary failover covers the
  * rest. It returns at once if no node can take over, as when the whole cluster stops.
  */
-final class GracefulShutdown {
+record GracefulShutdown(
+        ProcessId self,
+        MetadataClient metadata,
+        MetadataServer server,
+        ReplicationNode groups,
+        VolumeMoves moves,
+        LongSupplier clockNanos) {
     private static final Logger LOG = LoggerFactory.getLogger(GracefulShutdown.class);
 
     /** Concurrent moves; each pauses its hosts' I/O briefly. */
@@ -52,28 +58,6 @@ final class GracefulShutdown {
 
     /** Time to learn that other nodes are shutting down too. */
     private static final long ANNOUNCE_MILLIS = 300;
-
-    private final ProcessId self;
-    private final MetadataClient metadata;
-    private final MetadataServer server;
-    private final ReplicationNode groups;
-    private final VolumeMoves moves;
-    private final LongSupplier clockNanos;
-
-    GracefulShutdown(
-            ProcessId self,
-            MetadataClient metadata,
-            MetadataServer server,
-            ReplicationNode groups,
-            VolumeMoves moves,
-            LongSupplier clockNanos) {
-        this.self = self;
-        this.metadata = metadata;
-        this.server = server;
-        this.groups = groups;
-        this.moves = moves;
-        this.clockNanos = clockNanos;
-    }
 
     /**
      * Returns when all roles are handed off and the devices are sealed, or the timeouts have

@@ -70,6 +70,7 @@ import io.ashlar.node.services.SocketBuffers;
 import io.ashlar.node.services.StallDetector;
 import io.ashlar.node.services.StallWatchdog;
 import io.ashlar.node.smart.DiskMonitor;
+import io.ashlar.node.smart.SmartReports;
 import io.ashlar.node.warmup.WarmUp;
 import io.ashlar.nvme.NvmeTarget;
 import io.ashlar.replication.service.ReplicationNode;
@@ -101,6 +102,7 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -426,7 +428,8 @@ public final class NodeAssembly implements AutoCloseable {
     private DiskMonitor startDiskTasks(Base base, MetadataClient metadata, ReplicationNode groups) {
         var disks =
                 new DiskMonitor(
-                        configuration.smart(),
+                        new SmartReports(configuration.smart().directory()),
+                        configuration.smart().drainsFailing(),
                         configuration.metadataDirectory(),
                         base.devices::all,
                         id -> groups.latencies().slowness().isSlow(id),
@@ -515,11 +518,11 @@ public final class NodeAssembly implements AutoCloseable {
         LOG.info(
                 "{} is up: iSCSI on {}{}{}",
                 self,
-                String.join(" and ", texts(configuration.addresses().iscsi())),
+                joined(configuration.addresses().iscsi()),
                 configuration
                         .addresses()
                         .nvme()
-                        .map(n -> ", NVMe on " + String.join(" and ", texts(n.queues())))
+                        .map(n -> ", NVMe on " + joined(n.queues()))
                         .orElse(""),
                 rdmaPortals.isEmpty() ? "" : ", NVMe/RDMA on " + String.join(" and ", rdmaPortals));
     }
@@ -632,8 +635,8 @@ public final class NodeAssembly implements AutoCloseable {
         }
     }
 
-    private static List<String> texts(List<HostPort> portals) {
-        return portals.stream().map(HostPort::toString).toList();
+    private static String joined(List<HostPort> portals) {
+        return portals.stream().map(HostPort::toString).collect(Collectors.joining(" and "));
     }
 
     private Ucx openUcx(UcxSettings settings) {
@@ -642,6 +645,15 @@ public final class NodeAssembly implements AutoCloseable {
         } catch (Ucx.Unavailable e) {
             throw OperatorException.configuration(
                     configuration.file() + ": transport: " + e.reason() + ", or choose 'tcp'");
+        }
+    }
+
+    /** Starts a component that listens; it reports a port that it cannot bind, with the remedy. */
+    private <T extends AutoCloseable> T listening(String name, Supplier<T> start) {
+        try {
+            return opened(name, start.get());
+        } catch (IllegalStateException e) {
+            throw OperatorException.start(e);
         }
     }
 
@@ -672,17 +684,11 @@ public final class NodeAssembly implements AutoCloseable {
         var diagnostics =
                 new Diagnostics(configuration.file(), configuration.log().file(), env.wallClock());
         AdminApi api = new AdminApi(operations, peers, diagnostics::addTo);
-        try {
-            opened(
-                    "interface",
-                    ApiServer.start(api, clock, configuration.addresses().api(), connectionsMax));
-            configuration
-                    .nbd()
-                    .ifPresent(
-                            address -> opened("NBD server", NbdServer.start(api, clock, address)));
-        } catch (IllegalStateException e) {
-            throw OperatorException.start(e);
-        }
+        HostPort address = configuration.addresses().api();
+        listening("interface", () -> ApiServer.start(api, clock, address, connectionsMax));
+        configuration
+                .nbd()
+                .ifPresent(at -> listening("NBD server", () -> NbdServer.start(api, clock, at)));
         run(operations.monitoring.eventRecorder.task());
         run(operations.monitoring.sampler.task(history::add));
         operations.monitoring.notifier.load(
@@ -700,25 +706,16 @@ public final class NodeAssembly implements AutoCloseable {
     }
 
     private Targets startTargets(DataPath path, DescriptorBudget descriptors) {
-        try {
-            return new Targets(
-                    configuration.layout().isWitness()
-                            ? Optional.empty()
-                            : Optional.of(
-                                    opened(
-                                            "iSCSI target",
-                                            path.startIscsi(descriptors.iscsiConnections()))),
-                    configuration
-                            .addresses()
-                            .nvme()
-                            .map(portals ->
-                                    opened(
-                                            "NVMe target",
-                                            path.startNvme(
-                                                    portals, descriptors.nvmeConnections()))));
-        } catch (IllegalStateException e) {
-            throw OperatorException.start(e);
-        }
+        Supplier<IscsiTarget> iscsi = () -> path.startIscsi(descriptors.iscsiConnections());
+        int nvmeMax = descriptors.nvmeConnections();
+        return new Targets(
+                configuration.layout().isWitness()
+                        ? Optional.empty()
+                        : Optional.of(listening("iSCSI target", iscsi)),
+                configuration
+                        .addresses()
+                        .nvme()
+                        .map(at -> listening("NVMe target", () -> path.startNvme(at, nvmeMax))));
     }
 
     private record Targets(Optional<IscsiTarget> iscsi, Optional<NvmeTarget> nvme) {
