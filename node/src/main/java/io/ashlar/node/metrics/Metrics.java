@@ -16,6 +16,7 @@ import io.ashlar.volume.memory.MemoryBudget;
 import io.ashlar.volume.statistics.VolumeCounters;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -63,9 +64,10 @@ public final class Metrics implements AutoCloseable {
         new FileDescriptorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
         garbageCollection.bindTo(registry);
-        FunctionCounter.builder("ashlar.heap.taken.bytes", this, _ -> heapTakenBytes())
-                .description("cumulative heap allocation")
-                .register(registry);
+        of(this).counter(
+                        "ashlar.heap.taken.bytes",
+                        _ -> heapTakenBytes(),
+                        "cumulative heap allocation");
 
         addControl(self);
         addGroups(replication);
@@ -73,21 +75,22 @@ public final class Metrics implements AutoCloseable {
     }
 
     private void addControl(ProcessId self) {
-        control(
+        var control = of(metadata);
+        control.gauge(
                 "ashlar.control.in_touch",
                 m -> m.isInTouch() ? 1 : 0,
                 "1 if in contact with a Raft leader");
-        control("ashlar.control.leader", m -> m.isLeader() ? 1 : 0, "1 on the Raft leader");
-        control("ashlar.control.index", m -> m.state().index(), "log index of the view");
-        control(
+        control.gauge("ashlar.control.leader", m -> m.isLeader() ? 1 : 0, "1 on the Raft leader");
+        control.gauge("ashlar.control.index", m -> m.state().index(), "log index of the view");
+        control.gauge(
                 "ashlar.scrub.oldest.seconds",
                 m -> oldestScrubSeconds(m.state()),
                 "longest time that any placement group of the cluster has had no deep scrub");
-        control(
+        control.gauge(
                 "ashlar.groups.primary",
                 m -> primaries(m.state(), self),
                 "placement groups of which this process is primary");
-        control(
+        control.gauge(
                 "ashlar.groups.member",
                 m -> memberships(m.state(), self),
                 "placement groups that this process is an in-sync member of");
@@ -143,20 +146,15 @@ public final class Metrics implements AutoCloseable {
                 "ashlar.groups.copies.held.back",
                 groups.throttled,
                 "times that a copy to a learner waited for the rate, or for the learner");
-        Gauge.builder(
-                        "ashlar.groups.copy.rate",
-                        replication.copies(),
-                        copies -> copies.bytesPerSecond())
-                .baseUnit("bytes")
-                .description("bytes per second that may be copied to learners now")
-                .register(registry);
-        Gauge.builder(
-                        "ashlar.groups.copies.in.flight",
-                        replication.copies(),
-                        copies -> copies.bytesInFlight())
-                .baseUnit("bytes")
-                .description("bytes that learners have not confirmed")
-                .register(registry);
+        var copies = of(replication.copies());
+        copies.bytes(
+                "ashlar.groups.copy.rate",
+                c -> c.bytesPerSecond(),
+                "bytes per second that may be copied to learners now");
+        copies.bytes(
+                "ashlar.groups.copies.in.flight",
+                c -> c.bytesInFlight(),
+                "bytes that learners have not confirmed");
         counter(
                 "ashlar.groups.leads",
                 groups.primaryTerms,
@@ -174,13 +172,15 @@ public final class Metrics implements AutoCloseable {
                 "times that this node began to serve a volume");
         counter("ashlar.volumes.moved", volumes.moved, "completed planned moves from this node");
         counter("ashlar.volumes.not.moved", volumes.notMoved, "aborted planned moves");
-        volumes.refusals()
-                .forEach((reason, sum) ->
-                        FunctionCounter.builder(
-                                        "ashlar.volumes.refused", sum, LongAdder::doubleValue)
-                                .description("parts of commands refused by fences as owner")
-                                .tags(Tags.of("reason", reason.name().toLowerCase(Locale.ROOT)))
-                                .register(registry));
+        for (var refusal : volumes.refusals().entrySet()) {
+            var meters =
+                    of(refusal.getValue())
+                            .with("reason", refusal.getKey().name().toLowerCase(Locale.ROOT));
+            meters.counter(
+                    "ashlar.volumes.refused",
+                    LongAdder::doubleValue,
+                    "parts of commands refused by fences as owner");
+        }
     }
 
     public void addCertificate(Supplier<Instant> end) {
@@ -192,118 +192,80 @@ public final class Metrics implements AutoCloseable {
 
     /** Registers the use of the memory budgets. */
     public void addMemory(MemoryBudget hosts, TcpTransport transport) {
-        Gauge.builder("ashlar.host.memory", hosts::used)
-                .baseUnit("bytes")
-                .description("data of hosts' commands in progress, and unsent responses")
-                .register(registry);
-        FunctionCounter.builder("ashlar.peer.frames", transport, TcpTransport::dataFrames)
-                .description("frames sent to other nodes on the data lane")
-                .register(registry);
-        Gauge.builder("ashlar.peer.queue", transport::queuedBytes)
-                .baseUnit("bytes")
-                .description("messages that are queued for other nodes")
-                .register(registry);
+        of(hosts)
+                .bytes(
+                        "ashlar.host.memory",
+                        MemoryBudget::used,
+                        "data of hosts' commands in progress, and unsent responses");
+        var peers = of(transport);
+        peers.counter(
+                "ashlar.peer.frames",
+                TcpTransport::dataFrames,
+                "frames sent to other nodes on the data lane");
+        peers.bytes(
+                "ashlar.peer.queue",
+                TcpTransport::queuedBytes,
+                "messages that are queued for other nodes");
     }
 
     /** Registers a device's metrics. */
     public void add(ChunkDevice device) {
-        Tags tags = Tags.of("device", device.id().toString());
-        bytes(
+        var meters = of(device).with("device", device.id().toString());
+        meters.bytes(
                 "ashlar.device.capacity",
-                device,
                 d -> d.space().capacityBytes(),
                 "how much the device can hold now");
-        bytes(
+        meters.bytes(
                 "ashlar.device.size",
-                device,
                 d -> d.space().sizeBytes(),
                 "its capacity if nothing else used its file system");
-        bytes("ashlar.device.used", device, d -> d.space().usedBytes(), "used of its capacity");
-        bytes(
+        meters.bytes("ashlar.device.used", d -> d.space().usedBytes(), "used of its capacity");
+        meters.bytes(
                 "ashlar.device.filesystem.used",
-                device,
                 d -> d.space().fileSystem().usedBytes(),
                 "used space of the device's file system");
-        bytes(
+        meters.bytes(
                 "ashlar.device.filesystem.free",
-                device,
                 d -> d.space().fileSystem().freeBytes(),
                 "free space of the device's file system");
-        Gauge.builder(
-                        "ashlar.device.writable",
-                        device,
-                        d -> d.space().writable() && d.failure().isEmpty() ? 1 : 0)
-                .description("1 if it is neither full nor failed")
-                .tags(tags)
-                .register(registry);
-        bytes(
+        meters.gauge(
+                "ashlar.device.writable",
+                d -> d.space().writable() && d.failure().isEmpty() ? 1 : 0,
+                "1 if it is neither full nor failed");
+        meters.bytes(
                 "ashlar.device.former.layout",
-                device,
                 ChunkDevice::formerBytes,
                 "estimated data left to migrate from an older layout");
-        FunctionCounter.builder("ashlar.device.index.keys", device, ChunkDevice::indexKeys)
-                .description("puts and deletions in RocksDB")
-                .tags(tags)
-                .register(registry);
-        queue(device, tags.and("kind", "read"), ChunkDevice::reads);
-        queue(device, tags.and("kind", "write"), ChunkDevice::writes);
-    }
-
-    private void bytes(
-            String name,
-            ChunkDevice device,
-            ToDoubleFunction<ChunkDevice> value,
-            String description) {
-        Gauge.builder(name, device, value)
-                .baseUnit("bytes")
-                .description(description)
-                .tag("device", device.id().toString())
-                .register(registry);
+        meters.counter(
+                "ashlar.device.index.keys",
+                ChunkDevice::indexKeys,
+                "puts and deletions in RocksDB");
+        queue(meters.with("kind", "read"), ChunkDevice::reads);
+        queue(meters.with("kind", "write"), ChunkDevice::writes);
     }
 
     /** Registers the depth and merge counters of a device's queue. */
-    private void queue(
-            ChunkDevice device, Tags tags, Function<ChunkDevice, QueueActivity> activity) {
-        Gauge.builder("ashlar.device.queue.depth", device, d -> activity.apply(d).waiting())
-                .description("requests that wait for the disk now")
-                .tags(tags)
-                .register(registry);
-        queueCounter(
+    private void queue(Meters<ChunkDevice> meters, Function<ChunkDevice, QueueActivity> activity) {
+        meters.gauge(
+                "ashlar.device.queue.depth",
+                d -> activity.apply(d).waiting(),
+                "requests that wait for the disk now");
+        meters.counter(
                 "ashlar.device.queue.requests",
-                device,
-                tags,
                 d -> activity.apply(d).requests(),
                 "requests that went to the disk");
-        queueCounter(
+        meters.counter(
                 "ashlar.device.queue.submissions",
-                device,
-                tags,
                 d -> activity.apply(d).submissions(),
                 "disk submissions; adjacent reads are merged, and concurrent writes share an fsync");
-        queueCounter(
+        meters.counter(
                 "ashlar.device.queue.merges",
-                device,
-                tags,
                 d -> activity.apply(d).merges(),
                 "requests merged with another one");
-        queueCounter(
+        meters.counter(
                 "ashlar.device.queue.wait.seconds",
-                device,
-                tags,
                 d -> activity.apply(d).waitNanos() / 1e9,
                 "total time that requests spent queued");
-    }
-
-    private void queueCounter(
-            String name,
-            ChunkDevice device,
-            Tags tags,
-            ToDoubleFunction<ChunkDevice> value,
-            String description) {
-        FunctionCounter.builder(name, device, value)
-                .description(description)
-                .tags(tags)
-                .register(registry);
     }
 
     private long oldestScrubSeconds(ControlState state) {
@@ -314,14 +276,33 @@ public final class Metrics implements AutoCloseable {
                 .orElse(0);
     }
 
-    private void control(String name, ToDoubleFunction<MetadataClient> value, String description) {
-        Gauge.builder(name, metadata, value).description(description).register(registry);
+    private <T> Meters<T> of(T subject) {
+        return new Meters<>(registry, subject, Tags.empty());
+    }
+
+    /** The meters of one object. They refer to it weakly, so a replaced device can be collected. */
+    private record Meters<T>(MeterRegistry registry, T subject, Tags tags) {
+        Meters<T> with(String tag, String value) {
+            return new Meters<>(registry, subject, tags.and(tag, value));
+        }
+
+        void gauge(String name, ToDoubleFunction<T> value, String help) {
+            Gauge.builder(name, subject, value).description(help).tags(tags).register(registry);
+        }
+
+        void bytes(String name, ToDoubleFunction<T> value, String help) {
+            var gauge = Gauge.builder(name, subject, value).baseUnit("bytes");
+            gauge.description(help).tags(tags).register(registry);
+        }
+
+        void counter(String name, ToDoubleFunction<T> value, String help) {
+            var counter = FunctionCounter.builder(name, subject, value);
+            counter.description(help).tags(tags).register(registry);
+        }
     }
 
     private void counter(String name, LongAdder value, String description) {
-        FunctionCounter.builder(name, value, LongAdder::doubleValue)
-                .description(description)
-                .register(registry);
+        of(value).counter(name, LongAdder::doubleValue, description);
     }
 
     private static double heapTakenBytes() {
