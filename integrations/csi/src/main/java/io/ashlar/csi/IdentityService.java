@@ -2,20 +2,18 @@ package io.ashlar.csi;
 
 import io.ashlar.common.SoftwareVersion;
 import io.ashlar.csi.rpc.Calls;
-import io.ashlar.csi.v1.GetPluginCapabilitiesRequest;
 import io.ashlar.csi.v1.GetPluginCapabilitiesResponse;
-import io.ashlar.csi.v1.GetPluginInfoRequest;
 import io.ashlar.csi.v1.GetPluginInfoResponse;
 import io.ashlar.csi.v1.IdentityGrpc;
 import io.ashlar.csi.v1.PluginCapability;
 import io.ashlar.csi.v1.PluginCapability.Service.Type;
-import io.ashlar.csi.v1.ProbeRequest;
 import io.ashlar.csi.v1.ProbeResponse;
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import java.util.EnumSet;
 
 /** The CSI identity service, which is the same beside the controller and the node service. */
-final class IdentityService extends IdentityGrpc.IdentityImplBase {
+final class IdentityService implements BindableService {
     static final String DRIVER_NAME = "csi.ashlar.io";
 
     private final boolean hasTopology;
@@ -25,20 +23,22 @@ final class IdentityService extends IdentityGrpc.IdentityImplBase {
     }
 
     @Override
-    public void getPluginInfo(
-            GetPluginInfoRequest request, StreamObserver<GetPluginInfoResponse> observer) {
-        Calls.reply(
-                observer,
+    public ServerServiceDefinition bindService() {
+        var info =
                 GetPluginInfoResponse.newBuilder()
                         .setName(DRIVER_NAME)
                         .setVendorVersion(SoftwareVersion.CURRENT)
-                        .build());
+                        .build();
+        return new Calls(IdentityGrpc.getServiceDescriptor())
+                .constant(IdentityGrpc.getGetPluginInfoMethod(), info)
+                .constant(IdentityGrpc.getGetPluginCapabilitiesMethod(), capabilities())
+                // Does not ask the cluster: a failed probe restarts the driver, which cannot end an
+                // outage.
+                .constant(IdentityGrpc.getProbeMethod(), ProbeResponse.getDefaultInstance())
+                .bindService();
     }
 
-    @Override
-    public void getPluginCapabilities(
-            GetPluginCapabilitiesRequest request,
-            StreamObserver<GetPluginCapabilitiesResponse> observer) {
+    private GetPluginCapabilitiesResponse capabilities() {
         var services =
                 EnumSet.of(
                         Type.CONTROLLER_SERVICE,
@@ -57,12 +57,6 @@ final class IdentityService extends IdentityGrpc.IdentityImplBase {
                 PluginCapability.VolumeExpansion.newBuilder()
                         .setType(PluginCapability.VolumeExpansion.Type.ONLINE);
         response.addCapabilities(PluginCapability.newBuilder().setVolumeExpansion(expansion));
-        Calls.reply(observer, response.build());
-    }
-
-    /** Does not ask the cluster: a failed probe restarts the driver, which cannot end an outage. */
-    @Override
-    public void probe(ProbeRequest request, StreamObserver<ProbeResponse> observer) {
-        Calls.reply(observer, ProbeResponse.getDefaultInstance());
+        return response.build();
     }
 }

@@ -1,5 +1,10 @@
 package io.ashlar.csi;
 
+import java.util.Optional;
+import io.ashlar.csi.controller.SnapshotMetadataService;
+import io.ashlar.csi.controller.GroupControllerService;
+import io.ashlar.csi.controller.ControllerService;
+import io.ashlar.csi.cluster.Cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -51,6 +56,15 @@ final class MainTest {
     @Test
     void trainingNeedsNoPrivileges() {
         assertThat(run("train")).isZero();
+    }
+
+    @Test
+    void everyCallOfTheControllerHasAHandler() {
+        var cluster = new Cluster(null);
+        // Binding fails if a call of the service's descriptor is missing.
+        new ControllerService(cluster, Optional.empty()).bindService();
+        new GroupControllerService(cluster).bindService();
+        new SnapshotMetadataService(cluster).bindService();
     }
 
     @Test

@@ -13,14 +13,14 @@ import io.ashlar.csi.v1.DeleteVolumeGroupSnapshotRequest;
 import io.ashlar.csi.v1.DeleteVolumeGroupSnapshotResponse;
 import io.ashlar.csi.v1.GetVolumeGroupSnapshotRequest;
 import io.ashlar.csi.v1.GetVolumeGroupSnapshotResponse;
-import io.ashlar.csi.v1.GroupControllerGetCapabilitiesRequest;
 import io.ashlar.csi.v1.GroupControllerGetCapabilitiesResponse;
 import io.ashlar.csi.v1.GroupControllerGrpc;
 import io.ashlar.csi.v1.GroupControllerServiceCapability;
 import io.ashlar.csi.v1.Snapshot;
 import io.ashlar.csi.v1.VolumeGroupSnapshot;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status.Code;
-import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
  * Snapshots of several volumes at one point in time. A group's id is its name. Its members have
  * that as a label, so it survives when they are renamed.
  */
-public final class GroupControllerService extends GroupControllerGrpc.GroupControllerImplBase {
+public final class GroupControllerService implements BindableService {
     static final String LABEL = "csi-group";
 
     private final KeyLocks locks = new KeyLocks(Duration.ofSeconds(10));
@@ -44,9 +44,7 @@ public final class GroupControllerService extends GroupControllerGrpc.GroupContr
     }
 
     @Override
-    public void groupControllerGetCapabilities(
-            GroupControllerGetCapabilitiesRequest request,
-            StreamObserver<GroupControllerGetCapabilitiesResponse> observer) {
+    public ServerServiceDefinition bindService() {
         var rpc =
                 GroupControllerServiceCapability.RPC
                         .newBuilder()
@@ -54,39 +52,23 @@ public final class GroupControllerService extends GroupControllerGrpc.GroupContr
                                 GroupControllerServiceCapability.RPC
                                         .Type
                                         .CREATE_DELETE_GET_VOLUME_GROUP_SNAPSHOT);
-        Calls.reply(
-                observer,
+        var capabilities =
                 GroupControllerGetCapabilitiesResponse.newBuilder()
                         .addCapabilities(GroupControllerServiceCapability.newBuilder().setRpc(rpc))
-                        .build());
-    }
-
-    @Override
-    public void createVolumeGroupSnapshot(
-            CreateVolumeGroupSnapshotRequest request,
-            StreamObserver<CreateVolumeGroupSnapshotResponse> observer) {
-        Calls.change(
-                "CreateVolumeGroupSnapshot " + request.getName(),
-                observer,
-                () -> locks.with(request.getName(), () -> create(request)));
-    }
-
-    @Override
-    public void deleteVolumeGroupSnapshot(
-            DeleteVolumeGroupSnapshotRequest request,
-            StreamObserver<DeleteVolumeGroupSnapshotResponse> observer) {
-        String id = request.getGroupSnapshotId();
-        Calls.change(
-                "DeleteVolumeGroupSnapshot " + id,
-                observer,
-                () -> locks.with(id, () -> delete(request)));
-    }
-
-    @Override
-    public void getVolumeGroupSnapshot(
-            GetVolumeGroupSnapshotRequest request,
-            StreamObserver<GetVolumeGroupSnapshotResponse> observer) {
-        Calls.query("GetVolumeGroupSnapshot", observer, () -> get(request));
+                        .build();
+        return new Calls(GroupControllerGrpc.getServiceDescriptor())
+                .constant(
+                        GroupControllerGrpc.getGroupControllerGetCapabilitiesMethod(), capabilities)
+                .change(
+                        GroupControllerGrpc.getCreateVolumeGroupSnapshotMethod(),
+                        r -> r.getName(),
+                        r -> locks.with(r.getName(), () -> create(r)))
+                .change(
+                        GroupControllerGrpc.getDeleteVolumeGroupSnapshotMethod(),
+                        r -> r.getGroupSnapshotId(),
+                        r -> locks.with(r.getGroupSnapshotId(), () -> delete(r)))
+                .query(GroupControllerGrpc.getGetVolumeGroupSnapshotMethod(), this::get)
+                .bindService();
     }
 
     private CreateVolumeGroupSnapshotResponse create(CreateVolumeGroupSnapshotRequest request) {

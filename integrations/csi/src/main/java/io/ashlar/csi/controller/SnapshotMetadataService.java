@@ -10,14 +10,15 @@ import io.ashlar.csi.v1.GetMetadataAllocatedRequest;
 import io.ashlar.csi.v1.GetMetadataDeltaRequest;
 import io.ashlar.csi.v1.GetMetadataResponse;
 import io.ashlar.csi.v1.SnapshotMetadataGrpc;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status.Code;
-import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the allocated and the changed blocks of snapshots, for backup programs. */
-public final class SnapshotMetadataService extends SnapshotMetadataGrpc.SnapshotMetadataImplBase {
+public final class SnapshotMetadataService implements BindableService {
     /** Keeps a message well below gRPC's limit of 4 MiB. */
     private static final int BLOCKS_PER_MESSAGE_MAX = 10_000;
 
@@ -28,33 +29,23 @@ public final class SnapshotMetadataService extends SnapshotMetadataGrpc.Snapshot
     }
 
     @Override
-    public void getMetadataAllocated(
-            GetMetadataAllocatedRequest request, StreamObserver<GetMetadataResponse> observer) {
-        Calls.stream(
-                "GetMetadataAllocated",
-                observer,
-                send ->
-                        list(
-                                SnapshotId.of(request.getSnapshotId()),
-                                null,
-                                request.getStartingOffset(),
-                                request.getMaxResults(),
-                                send));
+    public ServerServiceDefinition bindService() {
+        return new Calls(SnapshotMetadataGrpc.getServiceDescriptor())
+                .stream(SnapshotMetadataGrpc.getGetMetadataAllocatedMethod(), this::allocated)
+                        .stream(SnapshotMetadataGrpc.getGetMetadataDeltaMethod(), this::delta)
+                        .bindService();
     }
 
-    @Override
-    public void getMetadataDelta(
-            GetMetadataDeltaRequest request, StreamObserver<GetMetadataResponse> observer) {
-        Calls.stream(
-                "GetMetadataDelta",
-                observer,
-                send ->
-                        list(
-                                SnapshotId.of(request.getTargetSnapshotId()),
-                                SnapshotId.of(request.getBaseSnapshotId()),
-                                request.getStartingOffset(),
-                                request.getMaxResults(),
-                                send));
+    private void allocated(
+            GetMetadataAllocatedRequest request, Consumer<GetMetadataResponse> send) {
+        SnapshotId id = SnapshotId.of(request.getSnapshotId());
+        list(id, null, request.getStartingOffset(), request.getMaxResults(), send);
+    }
+
+    private void delta(GetMetadataDeltaRequest request, Consumer<GetMetadataResponse> send) {
+        SnapshotId id = SnapshotId.of(request.getTargetSnapshotId());
+        SnapshotId base = SnapshotId.of(request.getBaseSnapshotId());
+        list(id, base, request.getStartingOffset(), request.getMaxResults(), send);
     }
 
     /** Sends at least one message, so that the caller learns the size. */

@@ -13,9 +13,7 @@ import io.ashlar.csi.rpc.KeyLocks;
 import io.ashlar.csi.rpc.Periodic;
 import io.ashlar.csi.v1.NodeExpandVolumeRequest;
 import io.ashlar.csi.v1.NodeExpandVolumeResponse;
-import io.ashlar.csi.v1.NodeGetCapabilitiesRequest;
 import io.ashlar.csi.v1.NodeGetCapabilitiesResponse;
-import io.ashlar.csi.v1.NodeGetInfoRequest;
 import io.ashlar.csi.v1.NodeGetInfoResponse;
 import io.ashlar.csi.v1.NodeGetVolumeStatsRequest;
 import io.ashlar.csi.v1.NodeGetVolumeStatsResponse;
@@ -30,7 +28,9 @@ import io.ashlar.csi.v1.NodeUnpublishVolumeResponse;
 import io.ashlar.csi.v1.NodeUnstageVolumeRequest;
 import io.ashlar.csi.v1.NodeUnstageVolumeResponse;
 import io.ashlar.csi.v1.Topology;
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,16 +38,17 @@ import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Validates and routes the kubelet's calls. Changes of one volume run one at a time. */
-public final class NodeService extends NodeGrpc.NodeImplBase {
+public final class NodeService implements BindableService {
     private static final String STAGING_PATH = "staging_target_path";
     private static final String TARGET_PATH = "target_path";
 
     private final KeyLocks locks = new KeyLocks(Duration.ofSeconds(10));
     private final NodeId node;
     private final Optional<Enrollment> enrollment;
-    private final NodeGetInfoResponse info;
+    private final Calls calls = new Calls(NodeGrpc.getServiceDescriptor());
     private final StateDirectory state;
     private final Initiators initiators;
     private final Staging staging;
@@ -72,7 +73,6 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
         if (!topology.isEmpty()) {
             response.setAccessibleTopology(Topology.newBuilder().putAllSegments(topology));
         }
-        info = response.build();
         state = new StateDirectory(stateDirectory);
         var secrets = new SecretFile(stateDirectory, node);
         if (store.isPresent()) {
@@ -82,6 +82,14 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
         enrollment = store.map(each -> new Enrollment(nodeName, initiators, each));
         staging = new Staging(state, initiators);
         publishing = new Publishing(state);
+        calls.constant(NodeGrpc.getNodeGetInfoMethod(), response.build());
+        calls.constant(NodeGrpc.getNodeGetCapabilitiesMethod(), capabilities());
+        calls.query(NodeGrpc.getNodeGetVolumeStatsMethod(), r -> r.getVolumeId(), this::statistics);
+        change(NodeGrpc.getNodeStageVolumeMethod(), r -> r.getVolumeId(), this::stage);
+        change(NodeGrpc.getNodeUnstageVolumeMethod(), r -> r.getVolumeId(), this::unstage);
+        change(NodeGrpc.getNodePublishVolumeMethod(), r -> r.getVolumeId(), this::publish);
+        change(NodeGrpc.getNodeUnpublishVolumeMethod(), r -> r.getVolumeId(), this::unpublish);
+        change(NodeGrpc.getNodeExpandVolumeMethod(), r -> r.getVolumeId(), this::expand);
     }
 
     /**
@@ -96,9 +104,11 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
     }
 
     @Override
-    public void nodeGetCapabilities(
-            NodeGetCapabilitiesRequest request,
-            StreamObserver<NodeGetCapabilitiesResponse> observer) {
+    public ServerServiceDefinition bindService() {
+        return calls.bindService();
+    }
+
+    private static NodeGetCapabilitiesResponse capabilities() {
         var response = NodeGetCapabilitiesResponse.newBuilder();
         // csi.proto declares only the capabilities that the driver has.
         for (var type :
@@ -109,123 +119,69 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
                     NodeServiceCapability.newBuilder()
                             .setRpc(NodeServiceCapability.RPC.newBuilder().setType(type)));
         }
-        Calls.reply(observer, response.build());
+        return response.build();
     }
 
-    @Override
-    public void nodeGetInfo(
-            NodeGetInfoRequest request, StreamObserver<NodeGetInfoResponse> observer) {
-        Calls.reply(observer, info);
+    private NodeStageVolumeResponse stage(NodeStageVolumeRequest request) throws IOException {
+        Path path = path(STAGING_PATH, request.getStagingTargetPath());
+        Access access = Access.of(request.getVolumeCapability());
+        staging.stage(
+                Ids.volume(request.getVolumeId()),
+                Attachment.parse(request.getPublishContextMap()),
+                path,
+                access);
+        return NodeStageVolumeResponse.getDefaultInstance();
     }
 
-    @Override
-    public void nodeStageVolume(
-            NodeStageVolumeRequest request, StreamObserver<NodeStageVolumeResponse> observer) {
-        change(
-                "NodeStageVolume",
-                request.getVolumeId(),
-                observer,
-                () -> {
-                    Path path = path(STAGING_PATH, request.getStagingTargetPath());
-                    Access access = Access.of(request.getVolumeCapability());
-                    staging.stage(
-                            Ids.volume(request.getVolumeId()),
-                            Attachment.parse(request.getPublishContextMap()),
-                            path,
-                            access);
-                    return NodeStageVolumeResponse.getDefaultInstance();
+    private NodeUnstageVolumeResponse unstage(NodeUnstageVolumeRequest request) throws IOException {
+        Path path = path(STAGING_PATH, request.getStagingTargetPath());
+        staging.unstage(Ids.volume(request.getVolumeId()), path);
+        return NodeUnstageVolumeResponse.getDefaultInstance();
+    }
+
+    private NodePublishVolumeResponse publish(NodePublishVolumeRequest request) throws IOException {
+        Path target = path(TARGET_PATH, request.getTargetPath());
+        Access access = Access.of(request.getVolumeCapability());
+        if (request.getStagingTargetPath().isEmpty()) {
+            throw CsiException.failedPrecondition(
+                    "%s is missing; stage the volume first", STAGING_PATH);
+        }
+        publishing.publish(
+                Ids.volume(request.getVolumeId()),
+                path(STAGING_PATH, request.getStagingTargetPath()),
+                target,
+                access,
+                request.getReadonly());
+        return NodePublishVolumeResponse.getDefaultInstance();
+    }
+
+    private NodeUnpublishVolumeResponse unpublish(NodeUnpublishVolumeRequest request)
+            throws IOException {
+        Publishing.unpublish(path(TARGET_PATH, request.getTargetPath()));
+        return NodeUnpublishVolumeResponse.getDefaultInstance();
+    }
+
+    private NodeExpandVolumeResponse expand(NodeExpandVolumeRequest request) throws IOException {
+        var volume = MountedVolume.find(state, request.getVolumeId(), request.getVolumePath());
+        long bytes = volume.expand(request.getCapacityRange().getRequiredBytes());
+        return NodeExpandVolumeResponse.newBuilder().setCapacityBytes(bytes).build();
+    }
+
+    private NodeGetVolumeStatsResponse statistics(NodeGetVolumeStatsRequest request)
+            throws IOException {
+        return MountedVolume.find(state, request.getVolumeId(), request.getVolumePath())
+                .statistics(initiators);
+    }
+
+    private <Q, R> void change(
+            MethodDescriptor<Q, R> method, Function<Q, String> volume, Calls.Unary<Q, R> handler) {
+        calls.change(
+                method,
+                volume,
+                request -> {
+                    String id = CsiException.required("volume_id", volume.apply(request));
+                    return locks.with(id.toLowerCase(Locale.ROOT), () -> handler.answer(request));
                 });
-    }
-
-    @Override
-    public void nodeUnstageVolume(
-            NodeUnstageVolumeRequest request, StreamObserver<NodeUnstageVolumeResponse> observer) {
-        change(
-                "NodeUnstageVolume",
-                request.getVolumeId(),
-                observer,
-                () -> {
-                    Path path = path(STAGING_PATH, request.getStagingTargetPath());
-                    staging.unstage(Ids.volume(request.getVolumeId()), path);
-                    return NodeUnstageVolumeResponse.getDefaultInstance();
-                });
-    }
-
-    @Override
-    public void nodePublishVolume(
-            NodePublishVolumeRequest request, StreamObserver<NodePublishVolumeResponse> observer) {
-        change(
-                "NodePublishVolume",
-                request.getVolumeId(),
-                observer,
-                () -> {
-                    Path target = path(TARGET_PATH, request.getTargetPath());
-                    Access access = Access.of(request.getVolumeCapability());
-                    if (request.getStagingTargetPath().isEmpty()) {
-                        throw CsiException.failedPrecondition(
-                                "%s is missing; stage the volume first", STAGING_PATH);
-                    }
-                    publishing.publish(
-                            Ids.volume(request.getVolumeId()),
-                            path(STAGING_PATH, request.getStagingTargetPath()),
-                            target,
-                            access,
-                            request.getReadonly());
-                    return NodePublishVolumeResponse.getDefaultInstance();
-                });
-    }
-
-    @Override
-    public void nodeUnpublishVolume(
-            NodeUnpublishVolumeRequest request,
-            StreamObserver<NodeUnpublishVolumeResponse> observer) {
-        change(
-                "NodeUnpublishVolume",
-                request.getVolumeId(),
-                observer,
-                () -> {
-                    Publishing.unpublish(path(TARGET_PATH, request.getTargetPath()));
-                    return NodeUnpublishVolumeResponse.getDefaultInstance();
-                });
-    }
-
-    @Override
-    public void nodeExpandVolume(
-            NodeExpandVolumeRequest request, StreamObserver<NodeExpandVolumeResponse> observer) {
-        change(
-                "NodeExpandVolume",
-                request.getVolumeId(),
-                observer,
-                () -> {
-                    var volume =
-                            MountedVolume.find(
-                                    state, request.getVolumeId(), request.getVolumePath());
-                    long bytes = volume.expand(request.getCapacityRange().getRequiredBytes());
-                    return NodeExpandVolumeResponse.newBuilder().setCapacityBytes(bytes).build();
-                });
-    }
-
-    @Override
-    public void nodeGetVolumeStats(
-            NodeGetVolumeStatsRequest request,
-            StreamObserver<NodeGetVolumeStatsResponse> observer) {
-        Calls.query(
-                "NodeGetVolumeStats " + request.getVolumeId(),
-                observer,
-                () ->
-                        MountedVolume.find(state, request.getVolumeId(), request.getVolumePath())
-                                .statistics(initiators));
-    }
-
-    private <T> void change(
-            String call, String volume, StreamObserver<T> observer, Calls.Handler<T> handler) {
-        Calls.change(
-                call + " " + volume,
-                observer,
-                () ->
-                        locks.with(
-                                CsiException.required("volume_id", volume).toLowerCase(Locale.ROOT),
-                                handler));
     }
 
     private static Path path(String field, String text) {
