@@ -13,14 +13,8 @@ import io.grpc.ServerServiceDefinition;
 import java.util.EnumSet;
 
 /** The CSI identity service, which is the same beside the controller and the node service. */
-final class IdentityService implements BindableService {
+record IdentityService(boolean hasTopology) implements BindableService {
     static final String DRIVER_NAME = "csi.ashlar.io";
-
-    private final boolean hasTopology;
-
-    IdentityService(boolean hasTopology) {
-        this.hasTopology = hasTopology;
-    }
 
     @Override
     public ServerServiceDefinition bindService() {

@@ -1,13 +1,12 @@
 package io.ashlar.csi;
 
-import java.util.Optional;
-import io.ashlar.csi.controller.SnapshotMetadataService;
-import io.ashlar.csi.controller.GroupControllerService;
-import io.ashlar.csi.controller.ControllerService;
-import io.ashlar.csi.cluster.Cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.csi.cluster.Cluster;
+import io.ashlar.csi.controller.ControllerService;
+import io.ashlar.csi.controller.GroupControllerService;
+import io.ashlar.csi.controller.SnapshotMetadataService;
 import io.ashlar.csi.kubelet.GetInfoRequest;
 import io.ashlar.csi.kubelet.NotifyRegistrationStatusRequest;
 import io.ashlar.csi.kubelet.RegistrationGrpc;
@@ -26,6 +25,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

@@ -23,14 +23,7 @@ import java.util.UUID;
  * Publishes volumes to nodes. A single-node volume has an exclusive mapping, so the cluster itself
  * refuses a second node until the first is unmapped and fenced.
  */
-final class Mappings {
-    private final Cluster cluster;
-    private final Optional<HostSecrets> secrets;
-
-    Mappings(Cluster cluster, Optional<HostSecrets> secrets) {
-        this.secrets = secrets;
-        this.cluster = cluster;
-    }
+record Mappings(Cluster cluster, Optional<HostSecrets> secrets) {
 
     static List<NodeId> nodesOf(Schemas.Volume volume, String project) {
         return volume.mappings().stream()

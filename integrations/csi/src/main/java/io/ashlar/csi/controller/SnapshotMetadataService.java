@@ -18,15 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the allocated and the changed blocks of snapshots, for backup programs. */
-public final class SnapshotMetadataService implements BindableService {
+public record SnapshotMetadataService(Cluster cluster) implements BindableService {
     /** Keeps a message well below gRPC's limit of 4 MiB. */
     private static final int BLOCKS_PER_MESSAGE_MAX = 10_000;
-
-    private final Cluster cluster;
-
-    public SnapshotMetadataService(Cluster cluster) {
-        this.cluster = cluster;
-    }
 
     @Override
     public ServerServiceDefinition bindService() {

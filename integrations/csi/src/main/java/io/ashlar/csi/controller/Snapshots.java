@@ -24,12 +24,7 @@ import java.util.Objects;
 import java.util.UUID;
 
 /** The calls about snapshots. A snapshot is ready as soon as it exists. */
-final class Snapshots {
-    private final Cluster cluster;
-
-    Snapshots(Cluster cluster) {
-        this.cluster = cluster;
-    }
+record Snapshots(Cluster cluster) {
 
     CreateSnapshotResponse create(CreateSnapshotRequest request) {
         String name = Ids.name(request.getName());

@@ -23,12 +23,7 @@ import io.grpc.Status.Code;
 import java.util.List;
 
 /** The calls that read, change and delete existing volumes. */
-final class Volumes {
-    private final Cluster cluster;
-
-    Volumes(Cluster cluster) {
-        this.cluster = cluster;
-    }
+record Volumes(Cluster cluster) {
 
     static Volume.Builder describe(Schemas.Volume volume) {
         return Volume.newBuilder()

@@ -5,6 +5,7 @@ import io.ashlar.csi.model.NodeSecrets;
 import io.ashlar.csi.model.Portal;
 import io.ashlar.csi.model.Protocol;
 import io.ashlar.csi.model.Target;
+import io.ashlar.csi.rpc.Calls;
 import io.ashlar.csi.rpc.CsiException;
 import io.ashlar.csi.rpc.KeyLocks;
 import io.grpc.Status.Code;
@@ -80,14 +81,9 @@ public final class Initiators {
         }
         List<Portal> allowed = filter.allowed(portals);
         List<String> failures =
-                locks.with(
-                        target.name(),
-                        () -> {
-                            prepare(target);
-                            return isConnected(target)
-                                    ? List.of()
-                                    : connectMissing(target, allowed);
-                        });
+                change(
+                        target,
+                        () -> isConnected(target) ? List.of() : connectMissing(target, allowed));
         if (!isConnected(target)) {
             throw new CsiException(
                     Code.UNAVAILABLE,
@@ -104,23 +100,13 @@ public final class Initiators {
     public void repair(Target target, Collection<Portal> published) throws IOException {
         List<Portal> known = discovered.get(target);
         List<Portal> portals = known != null ? known : filter.allowed(published);
-        locks.with(
-                target.name(),
-                () -> {
-                    prepare(target);
-                    return connectMissing(target, portals);
-                });
+        change(target, () -> connectMissing(target, portals));
     }
 
     /** Learns of added nodes, and ends the reconnection attempts to removed ones. */
     public void discover(Target target) throws IOException {
         Fabric fabric = fabric(target);
-        locks.with(
-                target.name(),
-                () -> {
-                    prepare(target);
-                    return List.of();
-                });
+        change(target, List::of); // only the preparation needs the lock
         List<Session> sessions = new ArrayList<>(fabric.sessions(target));
         // No single node's outdated view or failure may persist.
         Collections.shuffle(sessions);
@@ -171,31 +157,27 @@ public final class Initiators {
      * when the new ones are paths of all its devices, which may take another call.
      */
     public void replaceOutdated(Target target) throws IOException {
-        Fabric fabric = fabric(target);
-        locks.with(
-                target.name(),
-                () -> {
-                    prepare(target);
-                    List<Session> outdated =
-                            fabric.sessions(target).stream()
-                                    .filter(session -> !session.isCurrent())
-                                    .toList();
-                    List<String> failures =
-                            connectMissing(
-                                    target,
-                                    outdated.stream()
-                                            .filter(Session::isUp)
-                                            .map(Session::portal)
-                                            .distinct()
-                                            .toList());
-                    for (Session session : outdated) {
-                        if (isReplaced(session)) {
-                            LOG.info("closing the former session with {}", session.portal());
-                            fabric.disconnect(session);
-                        }
-                    }
-                    return failures;
-                });
+        change(target, () -> replaceOutdated(fabric(target), target));
+    }
+
+    private List<String> replaceOutdated(Fabric fabric, Target target) throws IOException {
+        List<Session> outdated =
+                fabric.sessions(target).stream().filter(session -> !session.isCurrent()).toList();
+        List<String> failures =
+                connectMissing(
+                        target,
+                        outdated.stream()
+                                .filter(Session::isUp)
+                                .map(Session::portal)
+                                .distinct()
+                                .toList());
+        for (Session session : outdated) {
+            if (isReplaced(session)) {
+                LOG.info("closing the former session with {}", session.portal());
+                fabric.disconnect(session);
+            }
+        }
+        return failures;
     }
 
     private boolean isReplaced(Session outdated) {
@@ -211,11 +193,17 @@ public final class Initiators {
         return unreached.isEmpty();
     }
 
-    private void prepare(Target target) throws IOException {
-        if (!prepared.contains(target)) {
-            fabric(target).prepare(target);
-            prepared.add(target);
-        }
+    /** Changes a target's sessions, under its lock and after its first preparation. */
+    private <T> T change(Target target, Calls.Handler<T> change) throws IOException {
+        return locks.with(
+                target.name(),
+                () -> {
+                    if (!prepared.contains(target)) {
+                        fabric(target).prepare(target);
+                        prepared.add(target);
+                    }
+                    return change.run();
+                });
     }
 
     /** Returns the failures. */

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * Sessions of the host's open-iscsi. An interface of its own gives them the driver's initiator
  * name.
  */
-final class IscsiFabric implements Fabric {
+record IscsiFabric(Optional<String> secret) implements Fabric {
     private static final Pattern DISCOVERED =
             Pattern.compile("^(\\S+),\\d+ (\\S+)$", Pattern.MULTILINE);
 
@@ -39,12 +39,6 @@ final class IscsiFabric implements Fabric {
                     "node.conn[0].timeo.noop_out_timeout", "2");
 
     private static final String WITH_CHAP = "ashlar-chap-";
-
-    private final Optional<String> secret;
-
-    IscsiFabric(Optional<String> secret) {
-        this.secret = secret;
-    }
 
     @Override
     public void prepare(Target target) throws IOException {

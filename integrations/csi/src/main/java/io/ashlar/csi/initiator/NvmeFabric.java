@@ -21,8 +21,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** NVMe/TCP controllers. It needs only the host's kernel, and ignores {@code /etc/nvme}. */
-final class NvmeFabric implements Fabric {
+/**
+ * NVMe/TCP controllers. It needs only the host's kernel, and ignores {@code /etc/nvme}.
+ *
+ * @param key empty if the node has none, or its kernel cannot use one
+ */
+record NvmeFabric(Supplier<Optional<String>> key) implements Fabric {
     private static final Path FABRICS = Path.of("/dev/nvme-fabrics");
     private static final String DISCOVERY_NQN = "nqn.2014-08.org.nvmexpress.discovery";
     private static final Pattern ADDRESS = Pattern.compile("traddr=([^,]+),trsvcid=(\\d+).*");
@@ -35,15 +39,6 @@ final class NvmeFabric implements Fabric {
     private static final String OPTIONS =
             "transport=tcp,traddr=%s,trsvcid=%s,nqn=%s,hostnqn=%s,hostid=%s,"
                     + "keep_alive_tmo=5,reconnect_delay=2,ctrl_loss_tmo=-1";
-
-    private final Supplier<Optional<String>> key;
-
-    /**
-     * @param key empty if the node has none, or its kernel cannot use one
-     */
-    NvmeFabric(Supplier<Optional<String>> key) {
-        this.key = key;
-    }
 
     @Override
     public void prepare(Target target) throws IOException {

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * some. They are erased before the first mount. So a device with a marker and without a complete
  * superblock holds only the remains of an interrupted mkfs, whichever node ran it.
  */
-final class FormatGuard {
+record FormatGuard(Path device) {
     private static final int MIB = 1 << 20;
     private static final int BLOCK_BYTES = Sizes.BLOCK_BYTES;
 
@@ -43,12 +43,6 @@ final class FormatGuard {
     /** Creates a file system, without discarding the device's blocks. */
     interface Mkfs {
         void run() throws IOException;
-    }
-
-    private final Path device;
-
-    FormatGuard(Path device) {
-        this.device = device;
     }
 
     /**

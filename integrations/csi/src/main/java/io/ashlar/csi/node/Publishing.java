@@ -13,12 +13,7 @@ import java.util.Map;
 import java.util.UUID;
 
 /** Bind-mounts a staged volume for a pod. Callers hold the volume's lock. */
-final class Publishing {
-    private final StateDirectory state;
-
-    Publishing(StateDirectory state) {
-        this.state = state;
-    }
+record Publishing(StateDirectory state) {
 
     void publish(UUID id, Path stagingPath, Path target, Access access, boolean wantsReadOnly)
             throws IOException {

@@ -24,14 +24,7 @@ import java.util.UUID;
  * Attaches a volume to this node, and mounts its file system once for all pods. Callers hold the
  * volume's lock.
  */
-final class Staging {
-    private final StateDirectory state;
-    private final Initiators initiators;
-
-    Staging(StateDirectory state, Initiators initiators) {
-        this.state = state;
-        this.initiators = initiators;
-    }
+record Staging(StateDirectory state, Initiators initiators) {
 
     void stage(UUID id, Attachment attachment, Path path, Access access) throws IOException {
         var volume = new StagedVolume(id, attachment, path, access.isBlock(), Map.of());
