@@ -6,7 +6,22 @@
   <name>Ashlar: ids, units, checksums, clocks, wire helpers</name>
 
   <dependencies>
+    <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-codegen</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <annotationProcessorPaths combine.children="append">
+            <path><groupId>io.ashlar</groupId><artifactId>ashlar-codegen</artifactId><version>${project.version}</version></path>
+          </annotationProcessorPaths>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -2,6 +2,7 @@ package io.ashlar.codegen;
 
 import java.io.IOException;
 import java.io.Writer;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import javax.annotation.processing.AbstractProcessor;
@@ -10,10 +11,11 @@ import javax.annotation.processing.SupportedAnnotationTypes;
 import javax.lang.model.SourceVersion;
 import javax.lang.model.element.Element;
 import javax.lang.model.element.TypeElement;
+import javax.lang.model.util.Types;
 
 /**
- * Writes the sources that {@link ProtoMapping} and {@link Encoded} ask for, or reports why it
- * cannot.
+ * Writes the sources that {@link ProtoMapping}, {@link Encoded} and {@link Variants} ask for, or
+ * reports why it cannot.
  */
 @SupportedAnnotationTypes("io.ashlar.codegen.*")
 public final class CodecProcessor extends AbstractProcessor {
@@ -26,17 +28,23 @@ public final class CodecProcessor extends AbstractProcessor {
 
     @Override
     public boolean process(Set<? extends TypeElement> annotations, RoundEnvironment round) {
+        Types types = processingEnv.getTypeUtils();
         for (Element schema : round.getElementsAnnotatedWith(ProtoMapping.class)) {
-            write(
-                    schema,
-                    "ProtoMapper",
-                    new ProtoMapperSource(processingEnv.getTypeUtils(), schema)::text);
+            write(schema, "ProtoMapper", new ProtoMapperSource(types, schema)::text);
         }
         for (Element message : round.getElementsAnnotatedWith(Encoded.class)) {
             write(
                     message,
                     Model.name(message) + "Codec",
-                    new MessageCodecSource(processingEnv.getTypeUtils(), message)::text);
+                    () -> MessageCodecSource.of(types, message));
+        }
+        for (Element origin : round.getElementsAnnotatedWith(Variants.class)) {
+            Variants variants = Objects.requireNonNull(origin.getAnnotation(Variants.class));
+            TypeElement union = Model.element(Model.classes(variants::of).getFirst());
+            write(
+                    origin,
+                    Model.name(union) + "Variants",
+                    () -> VariantsSource.of(types, variants, union));
         }
         return true;
     }

@@ -1,5 +1,6 @@
 package io.ashlar.common.data;
 
+import java.util.function.ToIntFunction;
 import io.ashlar.common.Check;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
@@ -114,4 +115,11 @@ public final class Wire {
         in.readBytes(bytes);
         return Payload.of(bytes);
     }
+
+/** Reads one byte, and returns the constant that has it as its code. */
+public static <E extends Enum<E>> E readCode(ByteBuf in, E[] constants, ToIntFunction<E> codeOf) {
+int code = readByte(in);
+for (E constant : constants) { if (codeOf.applyAsInt(constant) == code) { return constant; } }
+throw new WireFormatException(constants[0].getDeclaringClass().getSimpleName() + " " + code);
+}
 }

@@ -1,11 +1,12 @@
 package io.ashlar.common.reservation;
 
+import io.ashlar.codegen.Variants;
+import io.ashlar.codegen.Variants.Tag;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -20,19 +21,6 @@ public final class ReservationCodec {
 
     private static final int REGISTRATION_BYTES_MIN = 20;
     private static final int NOTICE_BYTES_MIN = 13;
-
-    private static final int REGISTER = 1;
-    private static final int RESERVE = 2;
-    private static final int RELEASE = 3;
-    private static final int CLEAR = 4;
-    private static final int PREEMPT = 5;
-    private static final int MOVE = 6;
-    private static final int LEGACY_RESERVE = 7;
-    private static final int LEGACY_RELEASE = 8;
-    private static final int LEGACY_END = 9;
-    private static final int ERASE = 10;
-    private static final int PROTECT = 11;
-    private static final int UNPROTECT = 12;
 
     private ReservationCodec() {}
 
@@ -90,7 +78,7 @@ public final class ReservationCodec {
                 i > 0;
                 i--) {
             Nexus nexus = readNexus(in);
-            if (notices.put(nexus, new Notice(Wire.readLong(in), readKind(in))) != null) {
+            if (notices.put(nexus, new Notice(Wire.readLong(in), Wire.readCode(in, Notice.Kind.values(), Notice.Kind::code))) != null) {
                 throw new WireFormatException(nexus + " is there twice");
             }
         }
@@ -135,139 +123,62 @@ public final class ReservationCodec {
         return new Reservation(type, type.isAllRegistrants() ? null : readNexus(in));
     }
 
-    private static Notice.Kind readKind(ByteBuf in) {
-        int code = Wire.readByte(in);
-        for (Notice.Kind kind : Notice.Kind.values()) {
-            if (kind.code() == code) {
-                return kind;
-            }
-        }
-        throw new WireFormatException("kind of notice " + code);
-    }
-
     public static void writeChange(ByteBuf out, ReservationChange change) {
-        switch (change) {
-            case ReservationChange.Register c -> {
-                writeNexus(out.writeByte(REGISTER), c.nexus());
-                out.writeBoolean(c.ignoreKey()).writeLong(c.key()).writeLong(c.newKey());
-                out.writeBoolean(c.allPorts()).writeInt(c.others().size());
-                c.others().forEach(port -> Wire.writeString(out, port));
-            }
-            case ReservationChange.Reserve(var nexus, long key, var type) -> {
-                writeNexus(out.writeByte(RESERVE), nexus);
-                out.writeLong(key).writeByte(type.scsi());
-            }
-            case ReservationChange.Release(var nexus, long key, var type) -> {
-                writeNexus(out.writeByte(RELEASE), nexus);
-                out.writeLong(key).writeByte(type.scsi());
-            }
-            case ReservationChange.Clear(var nexus, long key) -> {
-                writeNexus(out.writeByte(CLEAR), nexus);
-                out.writeLong(key);
-            }
-            case ReservationChange.Preempt c -> {
-                writeNexus(out.writeByte(PREEMPT), c.nexus());
-                out.writeLong(c.key()).writeLong(c.victimKey());
-                out.writeByte(c.type().scsi()).writeBoolean(c.abort());
-            }
-            case ReservationChange.Move c -> {
-                writeNexus(out.writeByte(MOVE), c.nexus());
-                out.writeLong(c.key()).writeLong(c.newKey());
-                writeNexus(out, c.destination());
-                out.writeBoolean(c.unregister());
-            }
-            case ReservationChange.LegacyReserve(var nexus, var wanted) -> {
-                writeNexus(out.writeByte(LEGACY_RESERVE), nexus);
-                writeLegacy(out, wanted);
-            }
-            case ReservationChange.LegacyRelease(var nexus, var held) -> {
-                writeNexus(out.writeByte(LEGACY_RELEASE), nexus);
-                writeLegacy(out, held);
-            }
-            case ReservationChange.LegacyEnd(var held) ->
-                    writeLegacy(out.writeByte(LEGACY_END), held);
-            case ReservationChange.Erase() -> out.writeByte(ERASE);
-            case ReservationChange.Protect(var nexus, boolean isOn) -> {
-                writeNexus(out.writeByte(PROTECT), nexus);
-                out.writeBoolean(isOn);
-            }
-            case ReservationChange.Unprotect(boolean isReset) ->
-                    out.writeByte(UNPROTECT).writeBoolean(isReset);
-        }
+        ReservationChangeVariants.write(out, change);
     }
 
     /**
      * @throws WireFormatException for anything that {@link #writeChange} did not write
      */
+    @Variants(
+            of = ReservationChange.class,
+            name = "change of reservations",
+            values = {ReservationCodec.class},
+            table = {
+                @Tag(code = 1, type = ReservationChange.Register.class),
+                @Tag(code = 2, type = ReservationChange.Reserve.class),
+                @Tag(code = 3, type = ReservationChange.Release.class),
+                @Tag(code = 4, type = ReservationChange.Clear.class),
+                @Tag(code = 5, type = ReservationChange.Preempt.class),
+                @Tag(code = 6, type = ReservationChange.Move.class),
+                @Tag(code = 7, type = ReservationChange.LegacyReserve.class),
+                @Tag(code = 8, type = ReservationChange.LegacyRelease.class),
+                @Tag(code = 9, type = ReservationChange.LegacyEnd.class),
+                @Tag(code = 10, type = ReservationChange.Erase.class),
+                @Tag(code = 11, type = ReservationChange.Protect.class),
+                @Tag(code = 12, type = ReservationChange.Unprotect.class)
+            })
     public static ReservationChange readChange(ByteBuf in) {
-        int kind = Wire.readByte(in);
-        return switch (kind) {
-            case REGISTER ->
-                    new ReservationChange.Register(
-                            readNexus(in),
-                            Wire.readBoolean(in),
-                            Wire.readLong(in),
-                            Wire.readLong(in),
-                            Wire.readBoolean(in),
-                            readPorts(in));
-            case RESERVE ->
-                    new ReservationChange.Reserve(readNexus(in), Wire.readLong(in), readType(in));
-            case RELEASE ->
-                    new ReservationChange.Release(readNexus(in), Wire.readLong(in), readType(in));
-            case CLEAR -> new ReservationChange.Clear(readNexus(in), Wire.readLong(in));
-            case PREEMPT ->
-                    new ReservationChange.Preempt(
-                            readNexus(in),
-                            Wire.readLong(in),
-                            Wire.readLong(in),
-                            readType(in),
-                            Wire.readBoolean(in));
-            case MOVE ->
-                    new ReservationChange.Move(
-                            readNexus(in),
-                            Wire.readLong(in),
-                            Wire.readLong(in),
-                            readNexus(in),
-                            Wire.readBoolean(in));
-            case LEGACY_RESERVE ->
-                    new ReservationChange.LegacyReserve(readNexus(in), readLegacy(in));
-            case LEGACY_RELEASE ->
-                    new ReservationChange.LegacyRelease(readNexus(in), readLegacy(in));
-            case LEGACY_END -> new ReservationChange.LegacyEnd(readLegacy(in));
-            case ERASE -> new ReservationChange.Erase();
-            case PROTECT -> new ReservationChange.Protect(readNexus(in), Wire.readBoolean(in));
-            case UNPROTECT -> new ReservationChange.Unprotect(Wire.readBoolean(in));
-            default ->
-                    throw new WireFormatException(
-                            "change of reservations "
-                                    + kind
-                                    + " was written by a newer Ashlar: upgrade this node");
-        };
+        return ReservationChangeVariants.read(Wire.readByte(in), in);
     }
 
-    private static List<String> readPorts(ByteBuf in) {
-        List<String> ports = new ArrayList<>();
-        for (int i = Wire.readCount(in, ReservationChange.Register.OTHERS_MAX, 2); i > 0; i--) {
-            ports.add(Wire.readString(in, PORT_BYTES_MAX));
-        }
-        return ports;
+    static void writePorts(ByteBuf out, List<String> ports) {
+        out.writeInt(ports.size());
+        ports.forEach(port -> Wire.writeString(out, port));
     }
 
-    private static void writeNexus(ByteBuf out, Nexus nexus) {
+    static List<String> readPorts(ByteBuf in) {
+        return Wire.readList(
+                in,
+                ReservationChange.Register.OTHERS_MAX,
+                () -> Wire.readString(in, PORT_BYTES_MAX));
+    }
+
+    static void writeNexus(ByteBuf out, Nexus nexus) {
         Wire.writeString(out, nexus.initiatorPort());
         out.writeShort(nexus.targetPort());
     }
 
-    private static Nexus readNexus(ByteBuf in) {
+    static Nexus readNexus(ByteBuf in) {
         return new Nexus(Wire.readString(in, PORT_BYTES_MAX), Wire.readShort(in));
     }
 
-    private static void writeLegacy(ByteBuf out, LegacyReservation legacy) {
+    static void writeLegacy(ByteBuf out, LegacyReservation legacy) {
         out.writeShort(legacy.ingress().node().value());
         out.writeLong(legacy.ingress().incarnation()).writeLong(legacy.association());
     }
 
-    private static LegacyReservation readLegacy(ByteBuf in) {
+    static LegacyReservation readLegacy(ByteBuf in) {
         int node = Wire.readShort(in);
         if (node == 0) {
             throw new WireFormatException("node 0");
@@ -276,7 +187,11 @@ public final class ReservationCodec {
                 new ProcessId(new NodeId(node), Wire.readLong(in)), Wire.readLong(in));
     }
 
-    private static ReservationType readType(ByteBuf in) {
+    static void writeType(ByteBuf out, ReservationType type) {
+        out.writeByte(type.scsi());
+    }
+
+    static ReservationType readType(ByteBuf in) {
         return type(Wire.readByte(in));
     }
 

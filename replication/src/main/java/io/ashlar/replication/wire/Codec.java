@@ -164,13 +164,7 @@ public final class Codec {
         out.writeByte(status.ordinal());
     }
 
-    static FragmentMessage.Status readStatus(ByteBuf in) {
-        int code = Wire.readByte(in);
-        if (code >= FragmentMessage.Status.values().length) {
-            throw new WireFormatException("status " + code);
-        }
-        return FragmentMessage.Status.values()[code];
-    }
+static FragmentMessage.Status readStatus(ByteBuf in) { return Wire.readCode(in, FragmentMessage.Status.values(), Enum::ordinal); }
 
     public static void writeRanges(ByteBuf out, List<BlockRange> ranges) {
         out.writeInt(ranges.size());

@@ -99,7 +99,7 @@ final class Values {
     }
 
     static IoError readError(ByteBuf in) {
-        return readCode(in, IoError.values(), ErrorCodes::of);
+        return Wire.readCode(in, IoError.values(), ErrorCodes::of);
     }
 
     static void writeScope(ByteBuf out, ToOwner.Scope scope) {
@@ -107,7 +107,7 @@ final class Values {
     }
 
     static ToOwner.Scope readScope(ByteBuf in) {
-        return readCode(in, ToOwner.Scope.values(), scope -> scope.code);
+        return Wire.readCode(in, ToOwner.Scope.values(), scope -> scope.code);
     }
 
     static void writeCause(ByteBuf out, Transfer.Cause cause) {
@@ -115,7 +115,7 @@ final class Values {
     }
 
     static Transfer.Cause readCause(ByteBuf in) {
-        return readCode(in, Transfer.Cause.values(), cause -> cause.code);
+        return Wire.readCode(in, Transfer.Cause.values(), cause -> cause.code);
     }
 
     static void writeReset(ByteBuf out, Reset reset) {
@@ -123,7 +123,7 @@ final class Values {
     }
 
     static Reset readReset(ByteBuf in) {
-        return readCode(in, Reset.values(), Values::code);
+        return Wire.readCode(in, Reset.values(), Values::code);
     }
 
     private static int code(Reset reset) {
@@ -141,21 +141,9 @@ final class Values {
 
     static MoveResult readResult(ByteBuf in) {
         return new MoveResult(
-                readCode(in, MoveResult.Code.values(), MoveResult.Code::number),
+                Wire.readCode(in, MoveResult.Code.values(), MoveResult.Code::number),
                 Wire.readLong(in),
                 Wire.readString(in, ToIngress.MoveAnswer.DETAIL_BYTES_MAX));
-    }
-
-    private static <E extends Enum<E>> E readCode(
-            ByteBuf in, E[] constants, ToIntFunction<E> codeOf) {
-        int code = Wire.readByte(in);
-        for (E constant : constants) {
-            if (codeOf.applyAsInt(constant) == code) {
-                return constant;
-            }
-        }
-        throw new WireFormatException(
-                constants[0].getDeclaringClass().getSimpleName() + " " + code);
     }
 
     /** All floating-point values in messages are queue depths. */

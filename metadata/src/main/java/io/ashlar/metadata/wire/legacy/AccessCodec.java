@@ -7,7 +7,6 @@ import io.ashlar.metadata.access.Access;
 import io.ashlar.metadata.access.ApiToken;
 import io.ashlar.metadata.access.Role;
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -24,7 +23,6 @@ import java.util.TreeMap;
 public final class AccessCodec {
     private static final int TOKEN_BYTES_MIN = 22;
     private static final int NODE_KEY_BYTES_MIN = 4;
-    private static final int TEXT_BYTES_MIN = 2;
 
     private AccessCodec() {}
 
@@ -50,32 +48,22 @@ public final class AccessCodec {
     }
 
     public static void write(ByteBuf out, Access access) {
-        out.writeInt(access.tokens().size());
-        access.tokens().values().forEach(token -> writeToken(out, token));
+        Fields.writeAll(out, access.tokens().values(), token -> writeToken(out, token));
         out.writeInt(access.nodeKeys().size());
         access.nodeKeys()
                 .forEach((node, key) -> {
                     Fields.writeNode(out, node);
                     Fields.writeText(out, key);
                 });
-        out.writeInt(access.revokedKeys().size());
-        access.revokedKeys().forEach(key -> Fields.writeText(out, key));
+        Fields.writeAll(out, access.revokedKeys(), key -> Fields.writeText(out, key));
     }
 
     public static Access read(ByteBuf in) {
-        TreeMap<String, ApiToken> tokens = new TreeMap<>();
-        for (int i = Fields.readStateCount(in, TOKEN_BYTES_MIN); i > 0; i--) {
-            ApiToken token = readToken(in);
-            Fields.putNew(tokens, token.name(), token);
-        }
-        TreeMap<NodeId, String> nodeKeys = new TreeMap<>();
-        for (int i = Fields.readStateCount(in, NODE_KEY_BYTES_MIN); i > 0; i--) {
-            Fields.putNew(nodeKeys, Fields.readNode(in), Fields.readText(in));
-        }
-        List<String> revoked = new ArrayList<>();
-        for (int i = Fields.readStateCount(in, TEXT_BYTES_MIN); i > 0; i--) {
-            revoked.add(Fields.readText(in));
-        }
+        TreeMap<String, ApiToken> tokens =
+                Fields.readKeyed(in, TOKEN_BYTES_MIN, AccessCodec::readToken, ApiToken::name);
+        TreeMap<NodeId, String> nodeKeys =
+                Fields.readMap(in, NODE_KEY_BYTES_MIN, Fields::readNode, Fields::readText);
+        List<String> revoked = Fields.readAll(in, () -> Fields.readText(in));
         return new Access(tokens, nodeKeys, revoked);
     }
 }

@@ -8,9 +8,7 @@ import io.ashlar.metadata.access.AuditEntry;
 import io.ashlar.metadata.access.DoneRequest;
 import io.ashlar.metadata.model.Limits;
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 
 /**
  * The audit log and the idempotency keys, within commands and snapshots.
@@ -23,7 +21,7 @@ import java.util.TreeMap;
  * </pre>
  */
 public final class AdministrationCodec {
-    private static final int ENTRY_BYTES_MIN = 26;
+
     private static final int REQUEST_BYTES_MIN = 26;
 
     /** The UTF-8 size of the longest response. */
@@ -102,36 +100,32 @@ public final class AdministrationCodec {
     }
 
     public static Administration read(ByteBuf in, boolean hasTokens) {
-        int entries = Fields.readStateCount(in, ENTRY_BYTES_MIN);
-        List<AuditEntry> audit = new ArrayList<>(entries);
-        for (int i = 0; i < entries; i++) {
-            audit.add(
-                    new AuditEntry(
-                            Wire.readLong(in),
-                            Wire.readLong(in),
-                            Fields.readNode(in),
-                            Fields.readText(in),
-                            Fields.readText(in),
-                            Fields.readText(in),
-                            Fields.readText(in),
-                            hasTokens ? Fields.readText(in) : ""));
-        }
-        TreeMap<String, DoneRequest> requests = new TreeMap<>();
-        for (int i = Fields.readStateCount(in, REQUEST_BYTES_MIN); i > 0; i--) {
-            String key = Fields.readText(in);
-            long index = Wire.readLong(in);
-            long digest = Wire.readLong(in);
-            int count = Fields.readStateCount(in, Long.BYTES);
-            List<Long> values = new ArrayList<>(count);
-            for (int j = 0; j < count; j++) {
-                values.add(Wire.readLong(in));
-            }
-            DoneRequest request =
-                    new DoneRequest(index, digest, values, Wire.readShort(in), readAnswer(in));
-            if (requests.put(key, request) != null) {
-                throw new WireFormatException("request " + key + " is there twice");
-            }
-        }
-        return new Administration(audit, requests, List.of(), Administration.VOTERS_AUTO);
+        return new Administration(
+                Fields.readAll(in, () -> readEntry(in, hasTokens)),
+                Fields.readMap(
+                        in, REQUEST_BYTES_MIN, Fields::readText, AdministrationCodec::readDone),
+                List.of(),
+                Administration.VOTERS_AUTO);
+    }
+
+    private static AuditEntry readEntry(ByteBuf in, boolean hasToken) {
+        return new AuditEntry(
+                Wire.readLong(in),
+                Wire.readLong(in),
+                Fields.readNode(in),
+                Fields.readText(in),
+                Fields.readText(in),
+                Fields.readText(in),
+                Fields.readText(in),
+                hasToken ? Fields.readText(in) : "");
+    }
+
+    private static DoneRequest readDone(ByteBuf in) {
+        return new DoneRequest(
+                Wire.readLong(in),
+                Wire.readLong(in),
+                Fields.readAll(in, () -> Wire.readLong(in)),
+                Wire.readShort(in),
+                readAnswer(in));
     }
 }

@@ -32,7 +32,6 @@ import io.ashlar.metadata.volumes.VolumeTraits;
 import io.netty.buffer.ByteBuf;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -75,8 +74,6 @@ public final class ControlStateCodec {
     /** The first version that is followed by the protobuf section. */
     public static final int VERSION_WITH_PROTOBUF = 26;
 
-    private static final int RESERVATIONS_BYTES_MIN = 35;
-
     private static final int CREATED = 0;
     private static final int TAKEN = 1;
     private static final int HANDED_OVER = 2;
@@ -87,14 +84,10 @@ public final class ControlStateCodec {
         out.writeLong(state.index());
         Wire.writeUuid(out, state.clusterId());
         out.writeLong(state.nextVolumeId());
-        out.writeInt(state.nodes().size());
-        state.nodes().values().forEach(node -> Fields.writeNodeRecord(out, node));
-        out.writeInt(state.pools().size());
-        state.pools().values().forEach(pool -> PoolCodec.write(out, pool));
-        out.writeInt(state.placementGroups().size());
-        state.placementGroups().values().forEach(group -> writeGroup(out, group));
-        out.writeInt(state.volumes().size());
-        state.volumes().values().forEach(volume -> writeVolume(out, volume));
+        Fields.writeAll(out, state.nodes().values(), node -> Fields.writeNodeRecord(out, node));
+        Fields.writeAll(out, state.pools().values(), pool -> PoolCodec.write(out, pool));
+        Fields.writeAll(out, state.placementGroups().values(), group -> writeGroup(out, group));
+        Fields.writeAll(out, state.volumes().values(), volume -> writeVolume(out, volume));
         out.writeInt(state.hosts().size());
         for (HostRecord host : state.hosts().values()) {
             Fields.writeText(out, host.name());
@@ -103,7 +96,11 @@ public final class ControlStateCodec {
         HostGroupCodec.writeOwnMappings(out, state);
         JobCodec.writeSettings(out, state.settings());
         JobCodec.writeBoard(out, state.jobs());
-        writeReservations(out, state);
+        Fields.writeVolumes(
+                out,
+                state.volumes().values(),
+                ControlStateCodec::hasReservations,
+                volume -> ReservationCodec.writeTable(out, volume.reservations()));
         out.writeBoolean(state.settings().explicitAlua());
         HostGroupCodec.write(out, state);
         AdministrationCodec.write(out, state.administration());
@@ -130,18 +127,6 @@ public final class ControlStateCodec {
         AccessCodec.write(out, state.access());
     }
 
-    private static void writeReservations(ByteBuf out, ControlState state) {
-        List<VolumeRecord> reserved =
-                state.volumes().values().stream()
-                        .filter(volume -> !volume.reservations().equals(ReservationTable.EMPTY))
-                        .toList();
-        out.writeInt(reserved.size());
-        for (VolumeRecord volume : reserved) {
-            out.writeLong(volume.id().value());
-            ReservationCodec.writeTable(out, volume.reservations());
-        }
-    }
-
     /**
      * @param version of the snapshot around it
      */
@@ -152,26 +137,15 @@ public final class ControlStateCodec {
         if (index < 0 || nextVolumeId < 1) {
             throw new WireFormatException("index " + index + ", next volume " + nextVolumeId);
         }
-        TreeMap<NodeId, NodeRecord> nodes = new TreeMap<>();
-        for (int i = Fields.readStateCount(in, NODE_BYTES_MIN); i > 0; i--) {
-            NodeRecord node = Fields.readNodeRecord(in);
-            Fields.putNew(nodes, node.id(), node);
-        }
-        TreeMap<Integer, Pool> pools = new TreeMap<>();
-        for (int i = Fields.readStateCount(in, PoolCodec.BYTES_MIN); i > 0; i--) {
-            Pool pool = PoolCodec.read(in);
-            Fields.putNew(pools, pool.id(), pool);
-        }
-        TreeMap<PgId, PgConfig> groups = new TreeMap<>();
-        for (int i = Fields.readStateCount(in, GROUP_BYTES_MIN); i > 0; i--) {
-            PgConfig group = readGroup(in);
-            Fields.putNew(groups, group.id(), group);
-        }
-        TreeMap<VolumeId, VolumeRecord> volumes = new TreeMap<>();
-        for (int i = Fields.readStateCount(in, VOLUME_BYTES_MIN); i > 0; i--) {
-            VolumeRecord volume = readVolume(in);
-            Fields.putNew(volumes, volume.id(), volume);
-        }
+        TreeMap<NodeId, NodeRecord> nodes =
+                Fields.readKeyed(in, NODE_BYTES_MIN, Fields::readNodeRecord, NodeRecord::id);
+        TreeMap<Integer, Pool> pools =
+                Fields.readKeyed(in, PoolCodec.BYTES_MIN, PoolCodec::read, Pool::id);
+        TreeMap<PgId, PgConfig> groups =
+                Fields.readKeyed(in, GROUP_BYTES_MIN, ControlStateCodec::readGroup, PgConfig::id);
+        TreeMap<VolumeId, VolumeRecord> volumes =
+                Fields.readKeyed(
+                        in, VOLUME_BYTES_MIN, ControlStateCodec::readVolume, VolumeRecord::id);
         TreeMap<String, HostRecord> hosts = new TreeMap<>();
         for (int i = Fields.readStateCount(in, HOST_BYTES_MIN); i > 0; i--) {
             String host = Fields.readText(in);
@@ -180,7 +154,12 @@ public final class ControlStateCodec {
         TreeMap<String, SortedMap<Integer, Mapping>> mappings = readMappings(in);
         ClusterSettings settings = JobCodec.readSettings(in);
         JobBoard jobs = JobCodec.readBoard(in);
-        readReservations(in, volumes);
+        Fields.amendVolumes(
+                in,
+                volumes,
+                "reservations",
+                ControlStateCodec::hasReservations,
+                volume -> volume.with(ReservationCodec.readTable(in)));
         settings = settings.withExplicitAlua(Wire.readBoolean(in));
         SortedMap<String, HostGroup> hostGroups = HostGroupCodec.read(in, hosts.keySet(), mappings);
         Administration administration =
@@ -243,15 +222,8 @@ public final class ControlStateCodec {
                 .build();
     }
 
-    private static void readReservations(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
-        for (int i = Fields.readStateCount(in, RESERVATIONS_BYTES_MIN); i > 0; i--) {
-            VolumeId id = Fields.readVolume(in);
-            VolumeRecord volume = volumes.get(id);
-            if (volume == null || !volume.reservations().equals(ReservationTable.EMPTY)) {
-                throw new WireFormatException("reservations of " + id + ", which is not there");
-            }
-            volumes.put(id, volume.with(ReservationCodec.readTable(in)));
-        }
+    private static boolean hasReservations(VolumeRecord volume) {
+        return !volume.reservations().equals(ReservationTable.EMPTY);
     }
 
     /** The hosts' own mappings; those of groups are read with the groups. */
@@ -281,8 +253,7 @@ public final class ControlStateCodec {
         Fields.writePg(out, group.id());
         out.writeLong(group.epoch()).writeLong(group.primaryEpoch());
         Fields.writeNode(out, group.primary());
-        out.writeInt(group.members().size());
-        group.members().values().forEach(member -> Fields.writeMember(out, member));
+        Fields.writeAll(out, group.members().values(), member -> Fields.writeMember(out, member));
         Fields.writeNode(out, group.preferred());
         Fields.writeNodes(out, group.targets());
         out.writeLong(group.targetsIndex()).writeLong(group.index());
@@ -293,11 +264,8 @@ public final class ControlStateCodec {
         long epoch = Wire.readLong(in);
         long primaryEpoch = Wire.readLong(in);
         NodeId primary = Fields.readNode(in);
-        TreeMap<NodeId, Member> members = new TreeMap<>();
-        for (int i = Fields.readStateCount(in, MEMBER_BYTES); i > 0; i--) {
-            Member member = Fields.readMember(in);
-            Fields.putNew(members, member.node(), member);
-        }
+        TreeMap<NodeId, Member> members =
+                Fields.readKeyed(in, MEMBER_BYTES, Fields::readMember, Member::node);
         NodeId preferred = Fields.readNode(in);
         SortedSet<NodeId> targets = Fields.readNodes(in);
         return new PgConfig(

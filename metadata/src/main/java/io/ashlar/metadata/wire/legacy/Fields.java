@@ -1,5 +1,7 @@
 package io.ashlar.metadata.wire.legacy;
 
+import io.ashlar.codegen.Variants;
+import io.ashlar.codegen.Variants.Tag;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
@@ -9,17 +11,29 @@ import io.ashlar.common.crypt.ChapSecrets;
 import io.ashlar.common.crypt.Secret;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.NodeRecord.AdminState;
 import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Fields that several formats share. */
 public final class Fields {
@@ -34,6 +48,9 @@ public final class Fields {
     private static final int NO_CHAP = 0;
     private static final int ONE_WAY = 1;
     private static final int MUTUAL = 2;
+
+    private static final List<AdminState> ADMIN_STATES =
+            List.of(AdminState.ACTIVE, AdminState.CORDONED, AdminState.DRAINING);
 
     private Fields() {}
 
@@ -101,6 +118,10 @@ public final class Fields {
         return new PgId(Wire.readInt(in), Wire.readInt(in));
     }
 
+    static void writeVolume(ByteBuf out, VolumeId volume) {
+        out.writeLong(volume.value());
+    }
+
     public static VolumeId readVolume(ByteBuf in) {
         return new VolumeId(Wire.readLong(in));
     }
@@ -118,6 +139,35 @@ public final class Fields {
                 process.incarnation(),
                 Wire.readUuid(in),
                 new DeviceId(Wire.readUuid(in)));
+    }
+
+    static void writeChange(ByteBuf out, Change change) {
+        ChangeVariants.write(out, change);
+    }
+
+    @Variants(
+            of = Change.class,
+            name = "change of a group, kind",
+            values = {Fields.class},
+            table = {
+                @Tag(code = 1, type = Change.Remove.class),
+                @Tag(code = 2, type = Change.Add.class),
+                @Tag(code = 3, type = Change.Petition.class),
+                @Tag(code = 4, type = Change.Lead.class),
+                @Tag(code = 5, type = Change.HandOver.class),
+                @Tag(code = 6, type = Change.LeadAlone.class)
+            })
+    static Change readChange(ByteBuf in) {
+        return ChangeVariants.read(Wire.readByte(in), in);
+    }
+
+    static void writeWeight(ByteBuf out, OptionalInt weight) {
+        out.writeBoolean(weight.isPresent());
+        weight.ifPresent(out::writeInt);
+    }
+
+    static OptionalInt readWeight(ByteBuf in) {
+        return Wire.readBoolean(in) ? OptionalInt.of(Wire.readInt(in)) : OptionalInt.empty();
     }
 
     public static void writeMapping(ByteBuf out, Mapping mapping) {
@@ -171,22 +221,11 @@ public final class Fields {
     }
 
     public static void writeAdminState(ByteBuf out, AdminState state) {
-        out.writeByte(
-                switch (state) {
-                    case ACTIVE -> 1;
-                    case CORDONED -> 2;
-                    case DRAINING -> 3;
-                });
+        writeCode(out, ADMIN_STATES, state);
     }
 
     public static AdminState readAdminState(ByteBuf in) {
-        int code = Wire.readByte(in);
-        return switch (code) {
-            case 1 -> AdminState.ACTIVE;
-            case 2 -> AdminState.CORDONED;
-            case 3 -> AdminState.DRAINING;
-            default -> throw unknown("admin state", code);
-        };
+        return readCode(in, ADMIN_STATES, "admin state");
     }
 
     public static void writeNodeRecord(ByteBuf out, NodeRecord node) {
@@ -238,6 +277,86 @@ public final class Fields {
                         Wire.readInt(in),
                         readText(in),
                         Wire.readBoolean(in) ? Optional.of(readNode(in)) : Optional.empty()));
+    }
+
+    /** Writes a constant as its position in {@code all}, from 1. */
+    static <T> void writeCode(ByteBuf out, List<T> all, T constant) {
+        out.writeByte(all.indexOf(constant) + 1);
+    }
+
+    static <T> T readCode(ByteBuf in, List<T> all, String what) {
+        int code = Wire.readByte(in);
+        if (code < 1 || code > all.size()) {
+            throw unknown(what, code);
+        }
+        return all.get(code - 1);
+    }
+
+    /** Writes a count of 4 bytes, and each element. */
+    static <T> void writeAll(ByteBuf out, Collection<T> all, Consumer<T> writer) {
+        out.writeInt(all.size());
+        all.forEach(writer);
+    }
+
+    /** The counterpart of {@link #amendVolumes}. */
+    static void writeVolumes(
+            ByteBuf out,
+            Collection<VolumeRecord> volumes,
+            Predicate<VolumeRecord> hasIt,
+            Consumer<VolumeRecord> writer) {
+        List<VolumeRecord> some = volumes.stream().filter(hasIt).toList();
+        out.writeInt(some.size());
+        for (VolumeRecord volume : some) {
+            writeVolume(out, volume.id());
+            writer.accept(volume);
+        }
+    }
+
+    /** Reads a count of the control state, and that many elements. */
+    static <T> List<T> readAll(ByteBuf in, Supplier<T> element) {
+        List<T> all = new ArrayList<>();
+        for (int i = readStateCount(in, 1); i > 0; i--) {
+            all.add(element.get());
+        }
+        return all;
+    }
+
+    /** Reads a count of volumes, and changes each by what follows its id. */
+    static void amendVolumes(
+            ByteBuf in,
+            Map<VolumeId, VolumeRecord> volumes,
+            String what,
+            Predicate<VolumeRecord> hasIt,
+            UnaryOperator<VolumeRecord> reader) {
+        for (int i = readStateCount(in, Long.BYTES); i > 0; i--) {
+            VolumeId id = readVolume(in);
+            VolumeRecord volume = volumes.get(id);
+            if (volume == null || hasIt.test(volume)) {
+                throw new WireFormatException(what + " of " + id + ", which is not there");
+            }
+            volumes.put(id, reader.apply(volume));
+        }
+    }
+
+    /** Reads a count of the control state, and that many keys, each followed by its value. */
+    static <K, V> TreeMap<K, V> readMap(
+            ByteBuf in, int entryBytesMin, Function<ByteBuf, K> key, Function<ByteBuf, V> value) {
+        TreeMap<K, V> map = new TreeMap<>();
+        for (int i = readStateCount(in, entryBytesMin); i > 0; i--) {
+            putNew(map, key.apply(in), value.apply(in));
+        }
+        return map;
+    }
+
+    /** Like {@link #readMap}, for values that contain their keys. */
+    static <K, V> TreeMap<K, V> readKeyed(
+            ByteBuf in, int valueBytesMin, Function<ByteBuf, V> reader, Function<V, K> key) {
+        TreeMap<K, V> map = new TreeMap<>();
+        for (int i = readStateCount(in, valueBytesMin); i > 0; i--) {
+            V value = reader.apply(in);
+            putNew(map, key.apply(value), value);
+        }
+        return map;
     }
 
     /** As for texts: a list too long is rejected by the state machine, one far too long refused. */

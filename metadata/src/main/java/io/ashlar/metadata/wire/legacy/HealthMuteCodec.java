@@ -3,7 +3,6 @@ package io.ashlar.metadata.wire.legacy;
 import io.ashlar.common.data.Wire;
 import io.ashlar.metadata.health.HealthMute;
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -15,7 +14,6 @@ import java.util.List;
  * </pre>
  */
 public final class HealthMuteCodec {
-    private static final int MUTE_BYTES_MIN = 12;
 
     private HealthMuteCodec() {}
 
@@ -30,15 +28,10 @@ public final class HealthMuteCodec {
     }
 
     public static void writeAll(ByteBuf out, List<HealthMute> mutes) {
-        out.writeInt(mutes.size());
-        mutes.forEach(mute -> write(out, mute));
+        Fields.writeAll(out, mutes, mute -> write(out, mute));
     }
 
     public static List<HealthMute> readAll(ByteBuf in) {
-        List<HealthMute> mutes = new ArrayList<>();
-        for (int i = Fields.readStateCount(in, MUTE_BYTES_MIN); i > 0; i--) {
-            mutes.add(read(in));
-        }
-        return mutes;
+        return Fields.readAll(in, () -> read(in));
     }
 }

@@ -43,8 +43,7 @@ public final class HostGroupCodec {
                         .toList();
         out.writeInt(own.size());
         for (List<Mapping> ofHost : own) {
-            out.writeInt(ofHost.size());
-            ofHost.forEach(mapping -> Fields.writeMapping(out, mapping));
+            Fields.writeAll(out, ofHost, mapping -> Fields.writeMapping(out, mapping));
         }
     }
 
@@ -52,8 +51,7 @@ public final class HostGroupCodec {
         out.writeInt(state.hostGroups().size());
         for (HostGroup group : state.hostGroups().values()) {
             Fields.writeText(out, group.name());
-            out.writeInt(group.hosts().size());
-            group.hosts().forEach(host -> Fields.writeText(out, host));
+            Fields.writeAll(out, group.hosts(), host -> Fields.writeText(out, host));
             out.writeInt(group.volumes().size());
             group.volumes().forEach((lun, volume) -> out.writeInt(lun).writeLong(volume.value()));
         }
@@ -95,13 +93,8 @@ public final class HostGroupCodec {
                         "host group " + name + " has an unknown host, or one twice: " + host);
             }
         }
-        TreeMap<Integer, VolumeId> volumes = new TreeMap<>();
-        for (int i = Fields.readStateCount(in, VOLUME_BYTES); i > 0; i--) {
-            int lun = Wire.readInt(in);
-            if (volumes.put(lun, Fields.readVolume(in)) != null) {
-                throw new WireFormatException("host group " + name + " has LUN " + lun + " twice");
-            }
-        }
+        TreeMap<Integer, VolumeId> volumes =
+                Fields.readMap(in, VOLUME_BYTES, Wire::readInt, Fields::readVolume);
         return new HostGroup(
                 name,
                 Collections.unmodifiableSortedSet(members),

@@ -44,19 +44,8 @@ public final class ImportCodec {
     }
 
     public static ImportBook read(ByteBuf in) {
-        TreeMap<VolumeId, ImportRecord> running = new TreeMap<>();
-        for (int i = Fields.readStateCount(in, RUNNING_BYTES); i > 0; i--) {
-            VolumeId volume = Fields.readVolume(in);
-            ImportRecord record =
-                    new ImportRecord(
-                            Wire.readUuid(in),
-                            Wire.readLong(in),
-                            Wire.readBoolean(in),
-                            Wire.readLong(in));
-            if (running.put(volume, record) != null) {
-                throw new WireFormatException("the import of " + volume + " is there twice");
-            }
-        }
+        TreeMap<VolumeId, ImportRecord> running =
+                Fields.readMap(in, RUNNING_BYTES, Fields::readVolume, ImportCodec::readRunning);
         TreeMap<VolumeId, SortedMap<Long, UUID>> origins = new TreeMap<>();
         for (int i = Fields.readStateCount(in, VOLUME_BYTES_MIN); i > 0; i--) {
             VolumeId volume = Fields.readVolume(in);
@@ -74,5 +63,10 @@ public final class ImportCodec {
         return new ImportBook(
                 Collections.unmodifiableSortedMap(running),
                 Collections.unmodifiableSortedMap(origins));
+    }
+
+    private static ImportRecord readRunning(ByteBuf in) {
+        return new ImportRecord(
+                Wire.readUuid(in), Wire.readLong(in), Wire.readBoolean(in), Wire.readLong(in));
     }
 }

@@ -1,11 +1,14 @@
 package io.ashlar.metadata.wire.legacy;
 
+import io.ashlar.codegen.Variants;
+import io.ashlar.codegen.Variants.Tag;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.cluster.GroupSet;
 import io.ashlar.metadata.jobs.JobBoard;
+import io.ashlar.metadata.jobs.JobCommand.ChangeJob.Wish;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.jobs.JobRecord.State;
@@ -16,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /** Jobs and settings, as parts of commands and of the control state. */
@@ -27,66 +29,30 @@ public final class JobCodec {
     /** Above what commands allow, so that a bad value is rejected with a message. */
     private static final long AWAY_MILLIS_MAX = Long.MAX_VALUE / 1_000_000;
 
-    private static final int DRAIN = 1;
-    private static final int REBUILD = 2;
-    private static final int REBALANCE = 3;
-    private static final int SCRUB = 4;
-    private static final int FLATTEN = 5;
-    private static final int MOVE_POOL = 10;
+    private static final List<State> STATES =
+            List.of(State.RUNNING, State.PAUSED, State.CANCELLED, State.DONE, State.FAILED);
+    private static final List<Wish> WISHES = List.of(Wish.PAUSE, Wish.RESUME, Wish.CANCEL);
 
     private JobCodec() {}
 
     public static void writeKind(ByteBuf out, JobKind kind) {
-        switch (kind) {
-            case JobKind.Drain(var node) -> Fields.writeNode(out.writeByte(DRAIN), node);
-            case JobKind.Rebuild(var process) ->
-                    Fields.writeProcess(out.writeByte(REBUILD), process);
-            case JobKind.Rebalance(long layout) -> out.writeByte(REBALANCE).writeLong(layout);
-            case JobKind.Scrub(var volume, boolean deep) -> {
-                out.writeByte(SCRUB).writeBoolean(volume.isPresent());
-                volume.ifPresent(id -> out.writeLong(id.value()));
-                out.writeBoolean(deep);
-            }
-            case JobKind.Flatten(var volume, long since) ->
-                    out.writeByte(FLATTEN).writeLong(volume.value()).writeLong(since);
-            case JobKind.MovePool move ->
-                    out.writeByte(MOVE_POOL)
-                            .writeLong(move.volume().value())
-                            .writeInt(move.pool())
-                            .writeInt(move.base())
-                            .writeLong(move.first())
-                            .writeLong(move.copied())
-                            .writeLong(move.copying())
-                            .writeLong(move.frozen())
-                            .writeLong(move.held());
-        }
+        JobKindVariants.write(out, kind);
     }
 
+    @Variants(
+            of = JobKind.class,
+            name = "kind of job",
+            values = {Fields.class},
+            table = {
+                @Tag(code = 1, type = JobKind.Drain.class),
+                @Tag(code = 2, type = JobKind.Rebuild.class),
+                @Tag(code = 3, type = JobKind.Rebalance.class),
+                @Tag(code = 4, type = JobKind.Scrub.class),
+                @Tag(code = 5, type = JobKind.Flatten.class),
+                @Tag(code = 10, type = JobKind.MovePool.class)
+            })
     public static JobKind readKind(ByteBuf in) {
-        int kind = Wire.readByte(in);
-        return switch (kind) {
-            case DRAIN -> new JobKind.Drain(Fields.readNode(in));
-            case REBUILD -> new JobKind.Rebuild(Fields.readProcess(in));
-            case REBALANCE -> new JobKind.Rebalance(Wire.readLong(in));
-            case SCRUB ->
-                    new JobKind.Scrub(
-                            Wire.readBoolean(in)
-                                    ? Optional.of(Fields.readVolume(in))
-                                    : Optional.empty(),
-                            Wire.readBoolean(in));
-            case FLATTEN -> new JobKind.Flatten(Fields.readVolume(in), Wire.readLong(in));
-            case MOVE_POOL ->
-                    new JobKind.MovePool(
-                            Fields.readVolume(in),
-                            Wire.readInt(in),
-                            Wire.readInt(in),
-                            Wire.readLong(in),
-                            Wire.readLong(in),
-                            Wire.readLong(in),
-                            Wire.readLong(in),
-                            Wire.readLong(in));
-            default -> throw Fields.unknown("kind of job", kind);
-        };
+        return JobKindVariants.read(Wire.readByte(in), in);
     }
 
     public static void writeStamp(ByteBuf out, JobStamp stamp) {
@@ -100,26 +66,19 @@ public final class JobCodec {
     }
 
     public static void writeState(ByteBuf out, State state) {
-        out.writeByte(
-                switch (state) {
-                    case RUNNING -> 1;
-                    case PAUSED -> 2;
-                    case CANCELLED -> 3;
-                    case DONE -> 4;
-                    case FAILED -> 5;
-                });
+        Fields.writeCode(out, STATES, state);
     }
 
     public static State readState(ByteBuf in) {
-        int code = Wire.readByte(in);
-        return switch (code) {
-            case 1 -> State.RUNNING;
-            case 2 -> State.PAUSED;
-            case 3 -> State.CANCELLED;
-            case 4 -> State.DONE;
-            case 5 -> State.FAILED;
-            default -> throw Fields.unknown("state of a job", code);
-        };
+        return Fields.readCode(in, STATES, "state of a job");
+    }
+
+    static void writeWish(ByteBuf out, Wish wish) {
+        Fields.writeCode(out, WISHES, wish);
+    }
+
+    static Wish readWish(ByteBuf in) {
+        return Fields.readCode(in, WISHES, "wish of a job");
     }
 
     /** All but explicit ALUA, which older versions do not know. */

@@ -34,7 +34,6 @@ public final class LayersCodec {
     static final int SNAPSHOT_BYTES_MIN = 37;
 
     private static final int VOLUME_BYTES_MIN = 22;
-    private static final int PART_BYTES = 16;
 
     private LayersCodec() {}
 
@@ -48,8 +47,8 @@ public final class LayersCodec {
             VolumeLayers layers = volume.layers();
             out.writeLong(volume.id().value()).writeLong(layers.since());
             writeSpans(out, layers.below());
-            out.writeInt(layers.snapshots().size());
-            layers.snapshots().values().forEach(snapshot -> writeSnapshot(out, snapshot));
+            Fields.writeAll(
+                    out, layers.snapshots().values(), snapshot -> writeSnapshot(out, snapshot));
         }
     }
 
@@ -155,13 +154,12 @@ public final class LayersCodec {
     }
 
     public static List<SnapshotCommand.TakeSnapshots.Part> readParts(ByteBuf in) {
-        int count = Wire.readCount(in, Limits.VOLUMES_MAX, PART_BYTES);
-        List<SnapshotCommand.TakeSnapshots.Part> parts = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            parts.add(
-                    new SnapshotCommand.TakeSnapshots.Part(
-                            Fields.readVolume(in), Wire.readLong(in)));
-        }
-        return List.copyOf(parts);
+        return List.copyOf(
+                Wire.readList(
+                        in,
+                        Limits.VOLUMES_MAX,
+                        () ->
+                                new SnapshotCommand.TakeSnapshots.Part(
+                                        Fields.readVolume(in), Wire.readLong(in))));
     }
 }

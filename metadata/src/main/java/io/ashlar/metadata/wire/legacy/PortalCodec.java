@@ -6,7 +6,6 @@ import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.model.Limits;
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +23,6 @@ import java.util.Map;
  */
 public final class PortalCodec {
     private static final int NODE_BYTES_MIN = 12;
-    private static final int TEXT_BYTES_MIN = 2;
 
     /**
      * Above {@link Limits#PORTALS_MAX}, so that the rules reject a longer list, not the decoder.
@@ -67,8 +65,7 @@ public final class PortalCodec {
     private static void writePortals(ByteBuf out, NodeRecord node) {
         for (List<String> portals :
                 List.of(node.addresses().iscsiPortals(), node.addresses().nvmePortals())) {
-            out.writeInt(portals.size());
-            portals.forEach(portal -> Fields.writeText(out, portal));
+            Fields.writeAll(out, portals, portal -> Fields.writeText(out, portal));
         }
     }
 
@@ -86,10 +83,6 @@ public final class PortalCodec {
     }
 
     private static List<String> readList(ByteBuf in) {
-        List<String> portals = new ArrayList<>();
-        for (int i = Wire.readCount(in, PORTALS_MAX, TEXT_BYTES_MIN); i > 0; i--) {
-            portals.add(Fields.readText(in));
-        }
-        return portals;
+        return Wire.readList(in, PORTALS_MAX, () -> Fields.readText(in));
     }
 }

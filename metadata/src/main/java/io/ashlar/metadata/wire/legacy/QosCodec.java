@@ -2,7 +2,6 @@ package io.ashlar.metadata.wire.legacy;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Wire;
-import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.model.QosLimits;
 import io.ashlar.metadata.volumes.QosSettings;
 import io.netty.buffer.ByteBuf;
@@ -32,20 +31,10 @@ public final class QosCodec {
     }
 
     public static QosSettings read(ByteBuf in) {
-        TreeMap<Integer, QosLimits> pools = new TreeMap<>();
-        for (int i = Fields.readStateCount(in, 4 + LIMITS_BYTES); i > 0; i--) {
-            int pool = Wire.readInt(in);
-            if (pools.put(pool, readLimits(in)) != null) {
-                throw new WireFormatException("limits of pool " + pool + " are there twice");
-            }
-        }
-        TreeMap<VolumeId, QosLimits> volumes = new TreeMap<>();
-        for (int i = Fields.readStateCount(in, 8 + LIMITS_BYTES); i > 0; i--) {
-            VolumeId volume = Fields.readVolume(in);
-            if (volumes.put(volume, readLimits(in)) != null) {
-                throw new WireFormatException("limits of " + volume + " are there twice");
-            }
-        }
+        TreeMap<Integer, QosLimits> pools =
+                Fields.readMap(in, 4 + LIMITS_BYTES, Wire::readInt, QosCodec::readLimits);
+        TreeMap<VolumeId, QosLimits> volumes =
+                Fields.readMap(in, 8 + LIMITS_BYTES, Fields::readVolume, QosCodec::readLimits);
         return new QosSettings(
                 Collections.unmodifiableSortedMap(pools),
                 Collections.unmodifiableSortedMap(volumes));

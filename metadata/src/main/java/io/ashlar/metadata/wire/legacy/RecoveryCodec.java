@@ -8,7 +8,6 @@ import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.Recovery;
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
@@ -71,17 +70,14 @@ public final class RecoveryCodec {
         int poolsFrom = Wire.readInt(in);
         int poolsTo = Wire.readInt(in);
         boolean isOpen = Wire.readBoolean(in);
-        TreeMap<PgId, Recovery.Position> positions = new TreeMap<>();
-        for (int i = Fields.readStateCount(in, POSITION_BYTES_MIN); i > 0; i--) {
-            Fields.putNew(
-                    positions,
-                    Fields.readPg(in),
-                    new Recovery.Position(Wire.readLong(in), Wire.readLong(in)));
-        }
-        TreeMap<VolumeId, Set<Hold>> held = new TreeMap<>();
-        for (int i = Fields.readStateCount(in, HELD_BYTES); i > 0; i--) {
-            Fields.putNew(held, Fields.readVolume(in), holds(Wire.readInt(in)));
-        }
+        TreeMap<PgId, Recovery.Position> positions =
+                Fields.readMap(
+                        in,
+                        POSITION_BYTES_MIN,
+                        Fields::readPg,
+                        _ -> new Recovery.Position(Wire.readLong(in), Wire.readLong(in)));
+        TreeMap<VolumeId, Set<Hold>> held =
+                Fields.readMap(in, HELD_BYTES, Fields::readVolume, _ -> holds(Wire.readInt(in)));
         return Optional.of(
                 new Recovery(
                         generation,
@@ -105,15 +101,10 @@ public final class RecoveryCodec {
     }
 
     public static void writeVolumes(ByteBuf out, List<VolumeId> volumes) {
-        out.writeInt(volumes.size());
-        volumes.forEach(volume -> out.writeLong(volume.value()));
+        Fields.writeAll(out, volumes, volume -> out.writeLong(volume.value()));
     }
 
     public static List<VolumeId> readVolumes(ByteBuf in) {
-        List<VolumeId> volumes = new ArrayList<>();
-        for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, Long.BYTES); i > 0; i--) {
-            volumes.add(Fields.readVolume(in));
-        }
-        return volumes;
+        return Wire.readList(in, Limits.VOLUMES_MAX, () -> Fields.readVolume(in));
     }
 }

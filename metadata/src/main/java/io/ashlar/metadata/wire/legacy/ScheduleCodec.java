@@ -2,13 +2,11 @@ package io.ashlar.metadata.wire.legacy;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Wire;
-import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.netty.buffer.ByteBuf;
 import java.util.Collections;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -25,25 +23,17 @@ public final class ScheduleCodec {
     private ScheduleCodec() {}
 
     public static void write(ByteBuf out, SortedMap<String, SnapshotSchedule> schedules) {
-        out.writeInt(schedules.size());
-        schedules.values().forEach(schedule -> write(out, schedule));
+        Fields.writeAll(out, schedules.values(), schedule -> write(out, schedule));
     }
 
     public static SortedMap<String, SnapshotSchedule> readAll(ByteBuf in) {
-        TreeMap<String, SnapshotSchedule> schedules = new TreeMap<>();
-        for (int i = Fields.readStateCount(in, BYTES_MIN); i > 0; i--) {
-            SnapshotSchedule schedule = read(in);
-            if (schedules.put(schedule.name(), schedule) != null) {
-                throw new WireFormatException("schedule " + schedule.name() + " is there twice");
-            }
-        }
-        return Collections.unmodifiableSortedMap(schedules);
+        return Collections.unmodifiableSortedMap(
+                Fields.readKeyed(in, BYTES_MIN, ScheduleCodec::read, SnapshotSchedule::name));
     }
 
     public static void write(ByteBuf out, SnapshotSchedule schedule) {
         Fields.writeText(out, schedule.name());
-        out.writeInt(schedule.volumes().size());
-        schedule.volumes().forEach(volume -> out.writeLong(volume.value()));
+        Fields.writeAll(out, schedule.volumes(), volume -> out.writeLong(volume.value()));
         out.writeLong(schedule.everySeconds())
                 .writeLong(schedule.atSeconds())
                 .writeInt(schedule.keep())

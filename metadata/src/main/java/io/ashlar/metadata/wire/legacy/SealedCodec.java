@@ -33,7 +33,6 @@ public final class SealedCodec {
     private static final int BOX_BYTES_MAX = 1024;
 
     private static final int HOST_BYTES_MIN = 15;
-    private static final int VOLUME_BYTES_MIN = 20;
 
     private SealedCodec() {}
 
@@ -121,23 +120,12 @@ public final class SealedCodec {
     }
 
     public static void writeVolumes(ByteBuf out, Collection<VolumeRecord> volumes) {
-        List<VolumeRecord> some = volumes.stream().filter(v -> v.key().isPresent()).toList();
-        out.writeInt(some.size());
-        for (VolumeRecord volume : some) {
-            write(out.writeLong(volume.id().value()), volume.key().orElseThrow());
-        }
+        Fields.writeVolumes(
+                out, volumes, v -> v.key().isPresent(), v -> write(out, v.key().orElseThrow()));
     }
 
     /** Adds the keys to {@code volumes}. */
     public static void readVolumes(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
-        for (int i = Fields.readStateCount(in, VOLUME_BYTES_MIN); i > 0; i--) {
-            VolumeId id = Fields.readVolume(in);
-            Sealed key = read(in);
-            VolumeRecord volume = volumes.get(id);
-            if (volume == null || volume.key().isPresent()) {
-                throw new WireFormatException("a key of " + id + ", which is not there");
-            }
-            volumes.put(id, volume.with(key));
-        }
+        Fields.amendVolumes(in, volumes, "a key", v -> v.key().isPresent(), v -> v.with(read(in)));
     }
 }

@@ -40,7 +40,6 @@ public final class TraitsCodec {
     private static final int LABELS_MAX = 16 * Limits.LABELS_PER_VOLUME_MAX;
 
     private static final int MAPPING_BYTES_MIN = 6;
-    private static final int AGED_BYTES = 4 * Long.BYTES;
 
     private static final long TRASH_MILLIS_MAX = Long.MAX_VALUE / 1_000_000;
 
@@ -73,18 +72,7 @@ public final class TraitsCodec {
         }
     }
 
-    public static List<AgeTrash.Part> readAged(ByteBuf in) {
-        List<AgeTrash.Part> parts = new ArrayList<>();
-        for (int i = Wire.readCount(in, AgeTrash.VOLUMES_MAX, AGED_BYTES); i > 0; i--) {
-            parts.add(
-                    new AgeTrash.Part(
-                            Fields.readVolume(in),
-                            Wire.readLong(in),
-                            readTrashMillis(in),
-                            readTrashMillis(in)));
-        }
-        return parts;
-    }
+public static List<AgeTrash.Part> readAged(ByteBuf in) { return Wire.readList(in, AgeTrash.VOLUMES_MAX, () -> new AgeTrash.Part(Fields.readVolume(in), Wire.readLong(in), readTrashMillis(in), readTrashMillis(in))); }
 
     public static void writeLabels(ByteBuf out, SortedMap<String, String> labels) {
         out.writeInt(labels.size());
@@ -106,8 +94,7 @@ public final class TraitsCodec {
     }
 
     public static void writeKeys(ByteBuf out, SortedSet<String> keys) {
-        out.writeInt(keys.size());
-        keys.forEach(key -> Fields.writeText(out, key));
+        Fields.writeAll(out, keys, key -> Fields.writeText(out, key));
     }
 
     public static SortedSet<String> readKeys(ByteBuf in) {
@@ -120,23 +107,20 @@ public final class TraitsCodec {
 
     /** Volumes whose durability is replicated: their count 4, and each 8. */
     public static void writeReplicated(ByteBuf out, Collection<VolumeRecord> volumes) {
-        List<VolumeRecord> some =
-                volumes.stream()
-                        .filter(v -> v.traits().durability() == Durability.REPLICATED)
-                        .toList();
-        out.writeInt(some.size());
-        some.forEach(volume -> out.writeLong(volume.id().value()));
+        Fields.writeVolumes(out, volumes, TraitsCodec::isReplicated, _ -> {});
     }
 
     public static void readReplicated(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
-        for (int i = Fields.readStateCount(in, Long.BYTES); i > 0; i--) {
-            VolumeId id = Fields.readVolume(in);
-            VolumeRecord volume = volumes.get(id);
-            if (volume == null || volume.traits().durability() == Durability.REPLICATED) {
-                throw new WireFormatException("durability of " + id + ", which is not there");
-            }
-            volumes.put(id, volume.with(volume.traits().with(Durability.REPLICATED)));
-        }
+        Fields.amendVolumes(
+                in,
+                volumes,
+                "durability",
+                TraitsCodec::isReplicated,
+                volume -> volume.with(volume.traits().with(Durability.REPLICATED)));
+    }
+
+    private static boolean isReplicated(VolumeRecord volume) {
+        return volume.traits().durability() == Durability.REPLICATED;
     }
 
     private static boolean isPlain(VolumeTraits traits) {
@@ -172,14 +156,7 @@ public final class TraitsCodec {
     }
 
     private static SortedMap<String, Integer> readMappings(ByteBuf in) {
-        TreeMap<String, Integer> luns = new TreeMap<>();
-        for (int i = Fields.readStateCount(in, MAPPING_BYTES_MIN); i > 0; i--) {
-            String name = Fields.readText(in);
-            if (luns.put(name, Wire.readInt(in)) != null) {
-                throw new WireFormatException("a mapping to " + name + " is there twice");
-            }
-        }
-        return luns;
+        return Fields.readMap(in, MAPPING_BYTES_MIN, Fields::readText, Wire::readInt);
     }
 
     /** Adds the traits to {@code volumes}. */

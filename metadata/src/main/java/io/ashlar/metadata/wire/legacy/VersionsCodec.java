@@ -40,10 +40,8 @@ public final class VersionsCodec {
 
     public static Versions read(ByteBuf in) {
         int active = Wire.readInt(in);
-        TreeMap<NodeId, Build> builds = new TreeMap<>();
-        for (int i = Fields.readStateCount(in, NODE_BYTES_MIN); i > 0; i--) {
-            Fields.putNew(builds, Fields.readNode(in), readBuild(in));
-        }
+        TreeMap<NodeId, Build> builds =
+                Fields.readMap(in, NODE_BYTES_MIN, Fields::readNode, VersionsCodec::readBuild);
         return new Versions(active, builds);
     }
 }
