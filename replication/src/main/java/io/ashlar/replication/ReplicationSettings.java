@@ -56,7 +56,4 @@ public record ReplicationSettings(
                 .build();
     }
 
-    public ReplicationSettings withLearning(long bytesInFlight) {
-        return withLearnBytesInFlight(bytesInFlight);
-    }
 }

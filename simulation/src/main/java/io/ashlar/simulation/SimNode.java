@@ -294,7 +294,7 @@ final class SimNode {
             if (missing && !asked) {
                 asked = true;
                 metadata.submit(
-                        registration(record.withDevices(capacities(working)), build),
+                        registration(record.withDeviceBytes(capacities(working)), build),
                         shard,
                         _ -> shard.schedule(REGISTER_RETRY_NANOS, () -> asked = false));
             }

@@ -24,7 +24,7 @@ final class ReconcileMemoryTest {
     @Test
     void aRestartReadsNoMoreThanTheBudgetAtATime() {
         // Catch-up reads, too, by a budget of its own: here a mebibyte for each of two learners.
-        ReplicationSettings settings = ReplicationSettings.DEFAULT.withLearning(MIB);
+        ReplicationSettings settings = ReplicationSettings.DEFAULT.withLearnBytesInFlight(MIB);
         // As before format version 4, idle logs keep their last entries above the commit point.
         PgRules rules = PgRules.without(PgRules.Rule.STORE_COMMIT_POINT);
         SimulatedCluster cluster =

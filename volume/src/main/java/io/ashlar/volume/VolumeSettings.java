@@ -136,7 +136,4 @@ public record VolumeSettings(
                 .build();
     }
 
-    public VolumeSettings withReceiveBuffer(IntSupplier bytes) {
-        return withReceiveBufferBytes(bytes);
-    }
 }

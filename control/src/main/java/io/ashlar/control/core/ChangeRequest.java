@@ -91,7 +91,7 @@ public final class ChangeRequest {
             LockBook locks = before.locks();
             result =
                     ControlStateMachine.apply(
-                            before.withLocks(locks.with(locks.settings().withoutDelay())),
+                            before.withLocks(locks.withSettings(locks.settings().withoutDelay())),
                             before.index() + 1,
                             command);
         }

@@ -155,12 +155,12 @@ public final class MirrorWorker {
     private MirrorObservations withNoPointSince(Mirror mirror) {
         MirrorObservations observed = mirror.extras().observed();
         if (mirror.recoveryPoint().isPresent()) {
-            return observed.withNoPointSince(0);
+            return observed.withNoPointSinceMillis(0);
         }
         long now = wallClock.millis();
         return observed.noPointSinceMillis() != 0
                 ? observed
-                : observed.withNoPointSince(now - mirror.exposureMillis(now));
+                : observed.withNoPointSinceMillis(now - mirror.exposureMillis(now));
     }
 
     /** Returns whether it has changed the mirror. */

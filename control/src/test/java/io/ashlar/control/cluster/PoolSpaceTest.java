@@ -51,7 +51,7 @@ final class PoolSpaceTest {
             }
             var register =
                     new ClusterCommand.RegisterNode(
-                            Fixtures.node(id, 100 + id).withDevices(devices));
+                            Fixtures.node(id, 100 + id).withDeviceBytes(devices));
             metadata.apply(
                     new ClusterCommand.DescribeNode(
                             new ClusterCommand.Announce(register, Build.CURRENT),

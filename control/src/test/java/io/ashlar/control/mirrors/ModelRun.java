@@ -90,7 +90,7 @@ final class ModelRun {
     VolumeId newVolume(ModelCluster side) {
         side.apply(
                 ModelCluster.creation(prefix + "v" + ++counter, 3 * ModelCluster.BLOCK)
-                        .forEveryHost(true));
+                        .withIsForEveryHost(true));
         return side.state.volumes().lastKey();
     }
 
@@ -301,7 +301,7 @@ final class ModelRun {
                             mirror.revision(),
                             new MirrorChange.AddCopy(
                                     volume.key(),
-                                    ModelCluster.creation(name, bytes).forEveryHost(true)));
+                                    ModelCluster.creation(name, bytes).withIsForEveryHost(true)));
                 }
                 case MirrorPlanner.Plain.RECEIVE ->
                         receive(

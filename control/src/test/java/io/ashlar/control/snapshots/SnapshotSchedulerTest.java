@@ -92,7 +92,7 @@ class SnapshotSchedulerTest {
     private void lockSchedule() {
         metadata.apply(
                 new SnapshotCommand.SetSchedule(
-                        metadata.state().schedules().get("hourly").locking(3_600)));
+                        metadata.state().schedules().get("hourly").withLockSeconds(3_600)));
     }
 
     /** Protects a locking schedule from a snapshot that is taken early, under the name of a run. */

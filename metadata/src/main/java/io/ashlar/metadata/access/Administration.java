@@ -68,17 +68,9 @@ public record Administration(
                 FailoverMode.AUTO);
     }
 
-    public Administration with(FailoverMode mode) {
-        return withFailover(mode);
-    }
-
     /** An even number tolerates no more failures than the odd one below it. */
     public static boolean isVoterCount(int count) {
         return count == VOTERS_AUTO || (count > 0 && count <= 7 && count % 2 == 1);
-    }
-
-    public Administration with(EventLog log) {
-        return withEventLog(log);
     }
 
     /** A full log drops its oldest entry. */

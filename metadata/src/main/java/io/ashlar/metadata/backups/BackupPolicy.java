@@ -73,10 +73,6 @@ public record BackupPolicy(
                     BackupSelection.NONE);
         }
 
-        public Settings with(BackupSelection other) {
-            return withSelection(other);
-        }
-
         public int formatVersion() {
             return selection.equals(BackupSelection.NONE) ? 2 : 3;
         }
@@ -146,7 +142,7 @@ public record BackupPolicy(
         return new BackupPolicy(
                 name,
                 Collections.unmodifiableSortedSet(named),
-                settings.with(selection),
+                settings.withSelection(selection),
                 status,
                 revision);
     }

@@ -136,11 +136,6 @@ public record NodeRecord(
         return with(adminState, settings.withDrainingDevices(devices));
     }
 
-    /** The same process with other devices: one has failed, or was replaced. */
-    public NodeRecord withDevices(SequencedMap<DeviceId, Long> others) {
-        return withDeviceBytes(others);
-    }
-
     /** The same process with one NVMe portal; none if the address is empty. */
     public NodeRecord withNvme(String address) {
         return withPortals(
@@ -180,10 +175,6 @@ public record NodeRecord(
 
     public NodeRecord with(AdminState state, Settings other) {
         return with().adminState(state).settings(other).build();
-    }
-
-    public NodeRecord with(NodeTraits other) {
-        return withTraits(other);
     }
 
     public NodeRecord with(Settings other) {

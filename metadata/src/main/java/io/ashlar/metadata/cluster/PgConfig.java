@@ -68,10 +68,6 @@ public record PgConfig(
                 RestartPoints.NONE);
     }
 
-    public PgConfig with(RestartPoints points) {
-        return withRestarts(points);
-    }
-
     /** Whether this very process is a member. */
     public boolean isMember(ProcessId process) {
         Member member = members.get(process.node());

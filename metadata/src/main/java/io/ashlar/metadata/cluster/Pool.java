@@ -67,31 +67,8 @@ public record Pool(
                 || (other.layout.spansSites() && !layout.spansSites());
     }
 
-    public Pool with(Compression changed) {
-        return withCompression(changed);
-    }
-
-    public Pool with(Striping changed) {
-        return withStriping(changed);
-    }
-
     public Pool withReplicas(int count, int min, int minWanted) {
         return with().replicas(count).inSyncMin(min).inSyncMinWanted(minWanted).build();
     }
 
-    public Pool with(PoolCoding changed) {
-        return withCoding(changed);
-    }
-
-    public Pool with(PoolLayout changed) {
-        return withLayout(changed);
-    }
-
-    public Pool with(FragmentInventory changed) {
-        return withInventory(changed);
-    }
-
-    public Pool with(PoolDamage changed) {
-        return withDamage(changed);
-    }
 }

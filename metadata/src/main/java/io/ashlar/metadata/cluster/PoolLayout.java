@@ -86,7 +86,7 @@ public record PoolLayout(
                         !includesSiteOf(node)
                                 || !wanted.equals(node.classOf(device))
                                 || node.isDraining(device));
-        return node.withDevices(devices);
+        return node.withDeviceBytes(devices);
     }
 
     /** The number of failure domains in which these nodes could hold replicas. */

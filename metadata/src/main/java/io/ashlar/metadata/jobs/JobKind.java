@@ -86,10 +86,6 @@ public sealed interface JobKind {
             return layer == copied || layer == copying || layer == frozen;
         }
 
-        public MovePool toCopy(long layer) {
-            return withCopying(layer);
-        }
-
         public MovePool onCopied() {
             long oldest = first == 0 ? copying : first;
             return with().first(oldest).copied(copying).copying(0).build();

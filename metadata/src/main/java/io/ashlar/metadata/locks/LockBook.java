@@ -114,11 +114,4 @@ public record LockBook(
                         : SortedMaps.with(snapshots, volume, locks));
     }
 
-    public LockBook withClock(long millis) {
-        return withClockMillis(millis);
-    }
-
-    public LockBook with(LockSettings others) {
-        return withSettings(others);
-    }
 }

@@ -44,10 +44,6 @@ public record MirrorObservations(
         namesOnPeer = Collections.unmodifiableSortedMap(new TreeMap<>(namesOnPeer));
     }
 
-    public MirrorObservations withNoPointSince(long millis) {
-        return withNoPointSinceMillis(millis);
-    }
-
     MirrorObservations limitedTo(Set<VolumeId> volumes) {
         var backedUp = new TreeSet<>(backedUpOnPeer);
         var scheduled = new TreeSet<>(scheduledOnPeer);

@@ -171,7 +171,7 @@ public final class RecoveryPlan {
                             known == null
                                     ? node
                                     : node.with(known.adminState(), known.settings())
-                                            .with(known.traits())
+                                            .withTraits(known.traits())
                                             .withControllerRange(known.controllerRange()));
             if (survey.key().isEmpty()) {
                 keys.remove(node.id());
@@ -231,7 +231,7 @@ public final class RecoveryPlan {
                                         .adapted(pool.coding(), coding, state.nodes())
                                         .recovered();
                 state =
-                        state.withPool(pool.with(coding).with(inventory), List.of())
+                        state.withPool(pool.withCoding(coding).withInventory(inventory), List.of())
                                 .withVersions(versions.withActive(Math.max(versions.active(), 3)));
                 isOutdated |= !pool.coding().isActive();
             }
@@ -360,9 +360,9 @@ public final class RecoveryPlan {
                     long left = Math.max(trashed.leftMillis(), old.settings().trash().toMillis());
                     state =
                             state.withVolume(
-                                    volume.with(
+                                    volume.withTraits(
                                             volume.traits()
-                                                    .with(Optional.of(trashed.withLeft(left)))));
+                                                    .withTrashed(Optional.of(trashed.withLeft(left)))));
                 });
     }
 

@@ -51,7 +51,7 @@ public final class StoredSplits {
             }
         }
         int version = Math.max(state.versions().active(), FORMAT_VERSION);
-        return state.withPool(pool.with(pool.striping().withCount(count)), children)
+        return state.withPool(pool.withStriping(pool.striping().withCount(count)), children)
                 .withVersions(state.versions().withActive(version));
     }
 

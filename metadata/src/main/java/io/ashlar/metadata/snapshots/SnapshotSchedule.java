@@ -57,10 +57,6 @@ public record SnapshotSchedule(
         this(name, volumes, everySeconds, atSeconds, keep, doneMillis, 0);
     }
 
-    public SnapshotSchedule locking(long seconds) {
-        return withLockSeconds(seconds);
-    }
-
     /** The latest scheduled time up to now, in milliseconds since 1970. */
     public long due(long nowMillis) {
         long every = everySeconds * 1000;
@@ -134,12 +130,4 @@ public record SnapshotSchedule(
         return withVolumes(Collections.unmodifiableSortedSet(left));
     }
 
-    public SnapshotSchedule named(String other) {
-        return withName(other);
-    }
-
-    /** A copy with another last handled time, which may be earlier if a clock was ahead. */
-    public SnapshotSchedule done(long millis) {
-        return withDoneMillis(millis);
-    }
 }

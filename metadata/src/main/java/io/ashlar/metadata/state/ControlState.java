@@ -381,7 +381,7 @@ public record ControlState(
     public ControlState withoutVolume(VolumeId volume) {
         VolumeTable left = volumeTable().with(volume, null);
         for (VolumeRecord each : left.dependentsOf(volume)) {
-            left = left.with(each.id(), each.with(each.layers().afterLossOf(volume)));
+            left = left.with(each.id(), each.withLayers(each.layers().afterLossOf(volume)));
         }
         return with().volumes(left)
                 .imports(imports.without(volume))

@@ -180,7 +180,7 @@ public final class ProjectView {
 
     private SortedMap<String, SnapshotSchedule> schedules() {
         var own = byLocalName(state.schedules());
-        own.replaceAll((name, schedule) -> schedule.named(name));
+        own.replaceAll((name, schedule) -> schedule.withName(name));
         return Collections.unmodifiableSortedMap(own);
     }
 
@@ -217,7 +217,7 @@ public final class ProjectView {
                         Collections.emptySortedMap(),
                         List.of(),
                         state.administration().voters())
-                .with(state.administration().failover());
+                .withFailover(state.administration().failover());
     }
 
     private boolean isOwn(String name) {

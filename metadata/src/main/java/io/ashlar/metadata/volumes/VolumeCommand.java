@@ -68,24 +68,8 @@ public sealed interface VolumeCommand extends Command {
                     Collections.emptySortedMap());
         }
 
-        public CreateVolume named(String other) {
-            return withName(other);
-        }
-
-        public CreateVolume forEveryHost(boolean isSo) {
-            return withIsForEveryHost(isSo);
-        }
-
         public CreateVolume encrypted(Sealed with) {
             return withKey(Optional.of(with));
-        }
-
-        public CreateVolume with(Durability other) {
-            return withDurability(other);
-        }
-
-        public CreateVolume labeled(SortedMap<String, String> others) {
-            return withLabels(others);
         }
 
         @Override

@@ -129,11 +129,6 @@ public record VolumeRecord(
         return spans.stream().map(span -> span.until(bytes / chunkBytes, block)).toList();
     }
 
-    /** The same volume with other reservations. */
-    public VolumeRecord with(ReservationTable newReservations) {
-        return withReservations(newReservations);
-    }
-
     /** Whether it is hidden from hosts and lists: in the trash, or deleted. */
     public boolean isTrashed() {
         return traits.trashed().isPresent();
@@ -159,24 +154,9 @@ public record VolumeRecord(
         return Projects.projectOf(name);
     }
 
-    /** The same volume with other traits. */
-    public VolumeRecord with(VolumeTraits newTraits) {
-        return withTraits(newTraits);
-    }
-
     /** The same volume with its key resealed. */
     public VolumeRecord with(Sealed sealed) {
         return withKey(Optional.of(sealed));
-    }
-
-    /** The same volume with another name. */
-    public VolumeRecord named(String newName) {
-        return withName(newName);
-    }
-
-    /** The same volume with other layers or snapshots. */
-    public VolumeRecord with(VolumeLayers newLayers) {
-        return withLayers(newLayers);
     }
 
     /** A volume as its project sees it. */
@@ -187,7 +167,7 @@ public record VolumeRecord(
                                 each.withMappings(
                                         each.hosts(),
                                         SortedMaps.withKeys(each.groups(), Projects::localName)));
-        VolumeRecord named = named(Projects.localName(name));
-        return trashed.isEmpty() ? named : named.with(traits.with(trashed));
+        VolumeRecord named = withName(Projects.localName(name));
+        return trashed.isEmpty() ? named : named.withTraits(traits.withTrashed(trashed));
     }
 }

@@ -72,14 +72,6 @@ public record VolumeTraits(
         this(labels, trashed, durability, Optional.empty(), false);
     }
 
-    public VolumeTraits with(Optional<Trashed> now) {
-        return withTrashed(now);
-    }
-
-    public VolumeTraits with(Durability promised) {
-        return withDurability(promised);
-    }
-
     public VolumeTraits deleted() {
         return withIsDeleted(true);
     }

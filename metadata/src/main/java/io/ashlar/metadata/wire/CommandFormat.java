@@ -36,14 +36,14 @@ final class CommandFormat {
     static Proto.Command toMessage(Command command) {
         return switch (command) {
             case VolumeCommand.CreateVolume c ->
-                    labeled(c.labeled(Collections.emptySortedMap()), c.labels());
+                    labeled(c.withLabels(Collections.emptySortedMap()), c.labels());
             case SnapshotCommand.CreateLabeled c -> labeled(c.creation(), c.labels());
             case SnapshotCommand.SetSchedule(var schedule) -> {
                 var message = Proto.Command.newBuilder();
                 message.getSetLockingScheduleBuilder()
                         .setChange(
                                 NestedCommands.write(
-                                        new SnapshotCommand.SetSchedule(schedule.locking(0))))
+                                        new SnapshotCommand.SetSchedule(schedule.withLockSeconds(0))))
                         .setSeconds(schedule.lockSeconds());
                 yield message.build();
             }
@@ -80,7 +80,7 @@ final class CommandFormat {
                 ProtoFields.sortedMap(
                         message.getLabelsList(), Proto.Label::getKey, Proto.Label::getValue);
         return creation instanceof VolumeCommand.CreateVolume volume && volume.labels().isEmpty()
-                ? volume.labeled(labels)
+                ? volume.withLabels(labels)
                 : new SnapshotCommand.CreateLabeled(creation, labels);
     }
 }

@@ -107,7 +107,7 @@ record StateSection(
                 .locks(locks)
                 .schedules(
                         Patches.applied(
-                                fixed.schedules(), scheduleLocks, SnapshotSchedule::locking))
+                                fixed.schedules(), scheduleLocks, SnapshotSchedule::withLockSeconds))
                 .history(history)
                 .build();
     }

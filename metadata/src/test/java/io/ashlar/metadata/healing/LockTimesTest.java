@@ -35,7 +35,7 @@ class LockTimesTest {
                 if (leader.step(book, offsetNanos + realMillis * 1_000_000).orElse(null)
                                 instanceof LockCommand.AdvanceLockClock advance
                         && random.nextInt(10) > 0) {
-                    book = book.withClock(advance.expectedMillis() + advance.elapsedMillis());
+                    book = book.withClockMillis(advance.expectedMillis() + advance.elapsedMillis());
                 }
                 assertThat(book.clockMillis()).isLessThanOrEqualTo(realMillis);
             }

@@ -138,7 +138,7 @@ class VolumeHistoryTest {
     @Test
     void aCreationWithABadLabelCreatesNothing() {
         var bad = new TreeMap<>(Map.of("no key", "x"));
-        cluster.rejected(INVALID, cluster.volume("two", -1).labeled(bad));
+        cluster.rejected(INVALID, cluster.volume("two", -1).withLabels(bad));
         cluster.rejected(INVALID, new SnapshotCommand.CreateLabeled(take(one, "s"), bad));
         assertThat(cluster.state().volumes()).containsOnlyKeys(one);
         assertThat(volume(one).layer()).isEqualTo(1);

@@ -46,7 +46,7 @@ class BackupMembershipTest {
     }
 
     private static Command command(BackupSelection selection, VolumeId... volumes) {
-        var settings = BackupSamples.policy(new VolumeId(1)).settings().with(selection);
+        var settings = BackupSamples.policy(new VolumeId(1)).settings().withSelection(selection);
         return new BackupCommand.SetBackupPolicy(
                 "nightly", new TreeSet<>(List.of(volumes)), settings, new UUID(1, 1), 0);
     }
@@ -130,7 +130,7 @@ class BackupMembershipTest {
     private VolumeId gold(String name) {
         return new VolumeId(
                 cluster.applied(
-                        cluster.volume(name, -1).labeled(new TreeMap<>(Map.of("tier", "gold")))));
+                        cluster.volume(name, -1).withLabels(new TreeMap<>(Map.of("tier", "gold")))));
     }
 
     @Test

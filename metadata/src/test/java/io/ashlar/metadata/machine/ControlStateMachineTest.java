@@ -173,7 +173,7 @@ class ControlStateMachineTest {
     @Test
     void aDeviceBelongsToOneNode() {
         NodeRecord thief = node(4, 40, "host4", 0);
-        NodeRecord withDevice = thief.withDevices(Fixture.devices(1, 1));
+        NodeRecord withDevice = thief.withDeviceBytes(Fixture.devices(1, 1));
         cluster.rejected(EXISTS, new ClusterCommand.RegisterNode(withDevice));
         cluster.rejected(INVALID, new ClusterCommand.RegisterNode(node(4, 40, "no name", 1)));
     }
@@ -201,7 +201,7 @@ class ControlStateMachineTest {
         Pool before = cluster.state().pools().get(2);
         assertThat(before.compression()).isEqualTo(Compression.NONE);
         cluster.applied(new ClusterCommand.CompressPool(2, Compression.LZ4));
-        assertThat(cluster.state().pools().get(2)).isEqualTo(before.with(Compression.LZ4));
+        assertThat(cluster.state().pools().get(2)).isEqualTo(before.withCompression(Compression.LZ4));
         cluster.rejected(NOT_FOUND, new ClusterCommand.CompressPool(3, Compression.LZ4));
     }
 
@@ -241,7 +241,7 @@ class ControlStateMachineTest {
     void aVolumePromisesMoreOnlyByItsPresentOwnerAndInAnotherLayer() {
         // Protects what was only cached: another owner may not have forced it, and a primary that
         // does not know of the change would go on caching.
-        Command create = cluster.volume("v", -1).with(Durability.REPLICATED);
+        Command create = cluster.volume("v", -1).withDurability(Durability.REPLICATED);
         VolumeId volume = new VolumeId(cluster.applied(create));
         cluster.rejected(STALE, new VolumeCommand.HardenVolume(volume, 2));
         cluster.applied(new VolumeCommand.HardenVolume(volume, 1));

@@ -181,7 +181,7 @@ class GroupRulesTest {
 
     @Test
     void whoAloneHasLostWhatItHadCachedNeitherLeadsNorJoinsTheLeader() {
-        cluster.applied(cluster.volume("v", -1).with(Durability.REPLICATED));
+        cluster.applied(cluster.volume("v", -1).withDurability(Durability.REPLICATED));
         restart(1, true);
         String problem = cluster.rejected(STALE, reconfigure(1, process(1, 11), new Change.Lead()));
         assertThat(problem).contains("node1", "has rebooted");
@@ -193,7 +193,7 @@ class GroupRulesTest {
 
     @Test
     void onceTwoHaveLostTheirCachesEitherLeadsAlone() {
-        cluster.applied(cluster.volume("v", -1).with(Durability.REPLICATED));
+        cluster.applied(cluster.volume("v", -1).withDurability(Durability.REPLICATED));
         restart(1, true);
         restart(2, true);
         restart(3, false);
@@ -206,7 +206,7 @@ class GroupRulesTest {
 
     @Test
     void whoWaitedLongEnoughLeadsWithWhatItHas() {
-        cluster.applied(cluster.volume("v", -1).with(Durability.REPLICATED));
+        cluster.applied(cluster.volume("v", -1).withDurability(Durability.REPLICATED));
         restart(1, true);
         restart(3, false);
         cluster.applied(reconfigure(1, process(1, 11), new Change.LeadAlone()));

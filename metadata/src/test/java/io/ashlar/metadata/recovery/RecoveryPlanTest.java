@@ -190,7 +190,7 @@ class RecoveryPlanTest {
     @Test
     void aKeptReplicaIsNotOutrankedByLaterEpochs() {
         RestartPoints restarts = RestartPoints.NONE.with(epoch + 1, 10, true);
-        ControlState state = cluster.state().withGroup(cluster.group().with(restarts));
+        ControlState state = cluster.state().withGroup(cluster.group().withRestarts(restarts));
         Survey restored = survey(1, replica(1, GROUP, epoch + 1, 50));
 
         RecoveryPlan with = plan(state, false, restored, survey(2, replica(2, GROUP, epoch, 20)));
@@ -267,7 +267,7 @@ class RecoveryPlanTest {
         Survey otherDisks =
                 new Survey(
                         survey.cluster(),
-                        survey.node().withDevices(Fixture.devices(9, 1)),
+                        survey.node().withDeviceBytes(Fixture.devices(9, 1)),
                         "",
                         survey.log(),
                         survey.export(),

@@ -127,12 +127,12 @@ public final class RandomCommands {
 
     private Command creation() {
         return switch (random.nextInt(8)) {
-            case 0 -> plainVolume().labeled(labels());
-            case 1 -> plainVolume().with(Durability.REPLICATED);
+            case 0 -> plainVolume().withLabels(labels());
+            case 1 -> plainVolume().withDurability(Durability.REPLICATED);
             case 2 -> plainVolume().encrypted(BackupSamples.REPOSITORY.secrets());
             case 3 ->
                     chance(2)
-                            ? plainVolume().forEveryHost(true)
+                            ? plainVolume().withIsForEveryHost(true)
                             : new BackupCommand.CreateWithBase(
                                     plainVolume(),
                                     chance(2)

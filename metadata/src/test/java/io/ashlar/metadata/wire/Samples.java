@@ -263,7 +263,7 @@ public final class Samples {
                             volume(), random.nextInt(4), new CopyPointKey.Closed(sealed()));
             case 65 ->
                     ((VolumeCommand.CreateVolume) command(random.nextInt(2) == 0 ? 10 : 61))
-                            .with(Durability.REPLICATED);
+                            .withDurability(Durability.REPLICATED);
             case 66 -> reconfigure(new Change.LeadAlone());
             case 67 ->
                     new JobCommand.StartJob(
@@ -495,7 +495,7 @@ public final class Samples {
 
     private static Command forEveryHost(Command creation) {
         return creation instanceof VolumeCommand.CreateVolume volume
-                ? volume.forEveryHost(true)
+                ? volume.withIsForEveryHost(true)
                 : new SnapshotCommand.CreateForEveryHost(creation);
     }
 }

@@ -336,7 +336,7 @@ final class SnapshotHistory {
             VolumeTraits traits =
                     new VolumeTraits(
                             volume.traits().labels(), trashed, volume.traits().durability());
-            state = state.withVolume(volume.with(traits));
+            state = state.withVolume(volume.withTraits(traits));
         }
         return new Snapshot(state, snapshot.sessions());
     }
@@ -428,7 +428,7 @@ final class SnapshotHistory {
     }
 
     private static Snapshot withReplicated(Snapshot snapshot) {
-        return after(snapshot, volume(snapshot, "replicated").with(Durability.REPLICATED));
+        return after(snapshot, volume(snapshot, "replicated").withDurability(Durability.REPLICATED));
     }
 
     private static Snapshot withCompression(Snapshot snapshot) {
@@ -539,7 +539,7 @@ final class SnapshotHistory {
     private static Snapshot withFormatVersion4(Snapshot snapshot) {
         ControlState state = snapshot.state();
         state = state.withVersions(state.versions().withActive(4));
-        state = state.withAdministration(state.administration().with(FailoverMode.FAST));
+        state = state.withAdministration(state.administration().withFailover(FailoverMode.FAST));
         Pool coded =
                 state.pools().values().stream()
                         .filter(pool -> pool.coding().isActive())
@@ -554,15 +554,15 @@ final class SnapshotHistory {
                         true);
         state =
                 state.withPool(
-                        coded.with(inventory)
-                                .with(PoolDamage.NONE.with(new PgId(coded.id(), 0), DAMAGE)),
+                        coded.withInventory(inventory)
+                                .withDamage(PoolDamage.NONE.with(new PgId(coded.id(), 0), DAMAGE)),
                         List.of());
         state =
                 state.withGroup(
                         state.groupsOf(coded.id())
                                 .iterator()
                                 .next()
-                                .with(RestartPoints.NONE.since(2).with(5, 70, true)));
+                                .withRestarts(RestartPoints.NONE.since(2).with(5, 70, true)));
         state =
                 state.withHistory(
                         History.NONE
@@ -594,14 +594,14 @@ final class SnapshotHistory {
     private static ControlState withLayouts(ControlState state) {
         ClusterCommand.DescribeNode witness = Fixture.witness(67, "c");
         ClusterCommand.DescribeNode server = Fixture.server(68, "a", DeviceClass.SSD);
-        NodeRecord node = server.announce().record().with(server.traits());
+        NodeRecord node = server.announce().record().withTraits(server.traits());
         var classes = new TreeMap<>(Map.of(Fixture.device(68, 0), DeviceClass.HDD));
         var layout =
                 new PoolLayout(
                         List.of("b"), Optional.of(DeviceClass.NVME), Optional.of(DeviceClass.HDD));
-        return state.withNode(witness.announce().record().with(witness.traits()))
+        return state.withNode(witness.announce().record().withTraits(witness.traits()))
                 .withNode(node.with(node.settings().withSite("b").withClasses(classes)))
-                .withPool(state.pools().firstEntry().getValue().with(layout), List.of())
+                .withPool(state.pools().firstEntry().getValue().withLayout(layout), List.of())
                 .withSites(
                         SiteBook.EMPTY.withPreferred("b").withHost(state.hosts().firstKey(), "b"));
     }
@@ -618,7 +618,7 @@ final class SnapshotHistory {
                                 true,
                                 7,
                                 state.groupsOf(pool.id()));
-        return state.withPool(pool.with(coding), List.of());
+        return state.withPool(pool.withCoding(coding), List.of());
     }
 
     private static ControlState withProjectOwnership(ControlState state) {
@@ -649,7 +649,7 @@ final class SnapshotHistory {
         var event = new ClusterEvent("NODE_DOWN", "node/2", true, "it is down", 5, 6);
         state =
                 state.withAdministration(
-                        state.administration().withVoters(3).with(new EventLog(List.of(event))));
+                        state.administration().withVoters(3).withEventLog(new EventLog(List.of(event))));
         state = withSplitPool(state);
         state = withVolumeExtras(state);
         state = withModesAndProjects(state);
@@ -674,7 +674,7 @@ final class SnapshotHistory {
                         .filter(each -> !each.layers().snapshots().isEmpty())
                         .findFirst()
                         .orElseThrow();
-        volume = volume.with(volume.traits().withOrigin(Optional.of(new UUID(8, 9))));
+        volume = volume.withTraits(volume.traits().withOrigin(Optional.of(new UUID(8, 9))));
         return after(
                         new Snapshot(
                                 state.withVolume(volume), new SessionImage(0, new TreeMap<>())),
@@ -783,8 +783,8 @@ final class SnapshotHistory {
                                 .withLatencyTarget(1, 2500))
                 .withLocks(
                         LockBook.EMPTY
-                                .withClock(1000)
-                                .with(new LockSettings(1, 2, 3))
+                                .withClockMillis(1000)
+                                .withSettings(new LockSettings(1, 2, 3))
                                 .with(volume, new TreeMap<>(Map.of(1L, deadline)))
                                 .withTrash(new TreeMap<>(Map.of(volume, deadline)))
                                 .withPending(

@@ -82,7 +82,7 @@ class SnapshotLimitsTest {
         Tenants.assertRoundTrip(
                 tenants.state()
                         .withVolume(
-                                volume.with(
+                                volume.withLayers(
                                         new VolumeLayers(
                                                 snapshots.lastKey() + 1,
                                                 1,

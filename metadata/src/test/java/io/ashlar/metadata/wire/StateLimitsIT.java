@@ -135,7 +135,7 @@ class StateLimitsIT {
                 Limits.VOLUME_DETAIL_BYTES_MAX,
                 5000,
                 total(Sum.DETAIL_BYTES),
-                project -> volume(name(project), GIB).labeled(LONGEST_LABELS));
+                project -> volume(name(project), GIB).withLabels(LONGEST_LABELS));
     }
 
     @Test

@@ -133,7 +133,7 @@ public final class DataPath {
                         groups::links,
                         groups::freePercent,
                         MemoryShares.volumes()
-                                .withReceiveBuffer(shared.sockets::receiveBytesMax)
+                                .withReceiveBufferBytes(shared.sockets::receiveBytesMax)
                                 .withLowSpacePercent(
                                         100 - configuration.limits().deviceNearlyFullPercent()),
                         FenceRules.ALL);

@@ -207,7 +207,7 @@ final class Registration {
     void updateDevices(SequencedMap<DeviceId, Long> devices) {
         Map<DeviceId, ReportedClass> now = classes.get();
         shard.execute(() -> {
-            record = record.withDevices(devices);
+            record = record.withDeviceBytes(devices);
             reported = now;
             onState(metadata.state());
         });

@@ -59,7 +59,7 @@ final class OneNode implements AutoCloseable {
             sizes.put(RocksChunkDevice.format(config, RandomSource.system()), 1L << 40);
             devices.add(RocksChunkDevice.open(config, _ -> false));
         }
-        record = Fixtures.node(1, self.incarnation()).withDevices(sizes);
+        record = Fixtures.node(1, self.incarnation()).withDeviceBytes(sizes);
         metadata.apply(new ClusterCommand.InitializeCluster(Fixtures.CLUSTER));
         metadata.apply(new ClusterCommand.RegisterNode(record));
         metadata.apply(

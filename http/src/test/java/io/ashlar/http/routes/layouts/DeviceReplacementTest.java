@@ -43,7 +43,7 @@ class DeviceReplacementTest extends ApiFixture {
     private void restartWithoutDevice(int node) {
         metadata.apply(
                 new ClusterCommand.ReturnNode(
-                        Fixtures.node(node, 100 + node).withDevices(new LinkedHashMap<>())));
+                        Fixtures.node(node, 100 + node).withDeviceBytes(new LinkedHashMap<>())));
     }
 
     private void removeFirstNode(PgConfig group) {

@@ -55,7 +55,7 @@ public final class FillRules {
         VolumeLayers layers = VolumeLayers.over(List.of());
         ControlState state =
                 created.state()
-                        .withVolume(volume.with(layers))
+                        .withVolume(volume.withLayers(layers))
                         .withBackups(book.withBase(id, base));
         Result started =
                 JobRules.start(

@@ -31,7 +31,7 @@ public final class ClusterRules {
                     step.applied(
                             step.state()
                                     .withAdministration(
-                                            step.state().administration().with(c.mode())));
+                                            step.state().administration().withFailover(c.mode())));
             case ClusterCommand.CreatePool c -> PoolRules.create(step, c, PoolLayout.ANY);
             case ClusterCommand.CreatePoolWithLayout c ->
                     keepingLayouts(step, PoolRules.create(step, c.create(), c.layout()));

@@ -105,7 +105,7 @@ final class CodingRules {
         PoolCoding coding = pool.coding();
         Pool noted =
                 hasRemnants && coding.isActive()
-                        ? pool.with(pool.inventory().withRemnants())
+                        ? pool.withInventory(pool.inventory().withRemnants())
                         : pool;
         return applied(
                 step,
@@ -121,12 +121,12 @@ final class CodingRules {
                         command.pg(),
                         command.primaryEpoch(),
                         each -> each.inventory().round() == command.round());
-        return applied(step, pool.with(pool.inventory().checked(command.pg())));
+        return applied(step, pool.withInventory(pool.inventory().checked(command.pg())));
     }
 
     static Result reportDamage(Step step, ClusterCommand.ReportDamage command) {
         Pool pool = ofPrimary(step, command.pg(), command.primaryEpoch(), _ -> true);
-        return applied(step, pool.with(pool.damage().with(command.pg(), command.damage())));
+        return applied(step, pool.withDamage(pool.damage().with(command.pg(), command.damage())));
     }
 
     private static Pool ofPrimary(
@@ -156,7 +156,7 @@ final class CodingRules {
         Pool adapted = adapted(step, pool, pool.coding());
         return applied(
                 step,
-                adapted.with(
+                adapted.withInventory(
                         adapted.inventory()
                                 .reported(node, command.seals(), state.groupsOf(pool.id()))));
     }
@@ -168,11 +168,11 @@ final class CodingRules {
     /** The first inventory gives the holders their slots, which changes where fragments belong. */
     private static Pool adapted(Step step, Pool pool, PoolCoding coding) {
         if (!step.isVersion4()) {
-            return pool.with(coding);
+            return pool.withCoding(coding);
         }
         ControlState state = step.state();
-        return pool.with(pool.inventory().holders().isEmpty() ? coding.unbalanced() : coding)
-                .with(pool.inventory().adapted(pool.coding(), coding, state.nodes()));
+        return pool.withCoding(pool.inventory().holders().isEmpty() ? coding.unbalanced() : coding)
+                .withInventory(pool.inventory().adapted(pool.coding(), coding, state.nodes()));
     }
 
     private static Result applied(Step step, Pool pool) {

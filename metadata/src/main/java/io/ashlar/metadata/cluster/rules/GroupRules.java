@@ -75,7 +75,7 @@ final class GroupRules {
                                 group.epoch(),
                                 lastSequence,
                                 former.members().keySet().containsAll(former.targets()));
-        return step.applied(result.state().withGroup(group.with(points)));
+        return step.applied(result.state().withGroup(group.withRestarts(points)));
     }
 
     static Result noteScrubs(Step step, ClusterCommand.NoteScrubs command) {

@@ -46,13 +46,13 @@ public final class LayoutRules {
         }
         Command described =
                 plain instanceof ClusterCommand.ReturnNode
-                        ? new ClusterCommand.ReturnNode(node.with(traits))
-                        : new ClusterCommand.RegisterNode(node.with(traits));
+                        ? new ClusterCommand.ReturnNode(node.withTraits(traits))
+                        : new ClusterCommand.RegisterNode(node.withTraits(traits));
         Result result =
                 step.apply(new ClusterCommand.Announce(described, command.announce().build()));
         NodeRecord registered = result.state().nodes().get(node.id());
         return registered != null
-                ? step.applied(result.state().withNode(registered.with(traits)))
+                ? step.applied(result.state().withNode(registered.withTraits(traits)))
                 : result;
     }
 
@@ -83,7 +83,7 @@ public final class LayoutRules {
     }
 
     static Result setLayout(Step step, ClusterCommand.SetLayout command) {
-        Pool pool = step.pool(command.replicas().pool()).with(command.layout());
+        Pool pool = step.pool(command.replicas().pool()).withLayout(command.layout());
         return ReplicaCountRules.set(
                 step.on(step.state().withPool(pool, List.of())), command.replicas());
     }

@@ -115,7 +115,7 @@ final class NodeRules {
                         known == null
                                 ? node
                                 : node.with(known.adminState(), known.settings())
-                                        .with(known.traits())
+                                        .withTraits(known.traits())
                                         .withControllerRange(known.controllerRange())
                                         .withRdmaPortals(known.addresses().nvmeRdmaPortals())));
     }

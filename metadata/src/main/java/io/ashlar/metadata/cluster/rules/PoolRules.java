@@ -100,7 +100,7 @@ final class PoolRules {
                         command.replicas(),
                         command.inSyncMin(),
                         command.compression());
-        return step.applied(state.withPool(pool.with(layout), groups), id);
+        return step.applied(state.withPool(pool.withLayout(layout), groups), id);
     }
 
     private static @Nullable String sizeProblem(
@@ -137,7 +137,7 @@ final class PoolRules {
 
     static Result compress(Step step, ClusterCommand.CompressPool command) {
         Pool pool = step.pool(command.pool());
-        return step.applied(step.state().withPool(pool.with(command.compression()), List.of()));
+        return step.applied(step.state().withPool(pool.withCompression(command.compression()), List.of()));
     }
 
     /**

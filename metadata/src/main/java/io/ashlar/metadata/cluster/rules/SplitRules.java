@@ -51,10 +51,10 @@ public final class SplitRules {
                                 pool.coding().left().split(pool.id(), pool.pgCount(), groups),
                                 pool.inventory().hasRemnants());
         Pool split =
-                pool.with(pool.striping().withCount(groups))
-                        .with(coding)
-                        .with(pool.inventory().split(pool.id(), pool.pgCount(), groups))
-                        .with(pool.damage().split(pool.pgCount(), groups));
+                pool.withStriping(pool.striping().withCount(groups))
+                        .withCoding(coding)
+                        .withInventory(pool.inventory().split(pool.id(), pool.pgCount(), groups))
+                        .withDamage(pool.damage().split(pool.pgCount(), groups));
         List<PgConfig> configs = new ArrayList<>(groups);
         for (PgConfig parent : state.groupsOf(pool.id())) {
             configs.add(parent.afterSplit(parent.id(), step.index()));

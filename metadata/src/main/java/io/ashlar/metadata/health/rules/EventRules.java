@@ -22,7 +22,7 @@ final class EventRules {
         }
         Administration before = step.state().administration();
         EventLog log = before.eventLog().withPresent(command.present(), command.millis());
-        return step.applied(step.state().withAdministration(before.with(log)));
+        return step.applied(step.state().withAdministration(before.withEventLog(log)));
     }
 
     private static boolean isValid(ClusterEvent event) {

@@ -268,7 +268,7 @@ public final class JobRules {
         if (kind instanceof JobKind.Flatten(var id, long since)) {
             VolumeRecord volume = state.volumes().get(id);
             if (volume != null && volume.layers().since() == since) {
-                return state.withVolume(volume.with(volume.layers().flattened()))
+                return state.withVolume(volume.withLayers(volume.layers().flattened()))
                         .withBackups(state.backups().withBase(id, null));
             }
         }

@@ -68,7 +68,7 @@ final class PoolMoveRules {
         long due = begun.due(volume);
         return JobRules.begin(
                 withoutArrived(step, begun, stamp),
-                begun.toCopy(due),
+                begun.withCopying(due),
                 due == 0 ? GroupSet.EMPTY : groups(state, pool.id()),
                 stamp);
     }
@@ -120,7 +120,7 @@ final class PoolMoveRules {
         long due = move.due(state.volume(move.volume()));
         GroupSet left = due == 0 ? GroupSet.EMPTY : groups(state, move.pool());
         return state.withJobs(
-                state.jobs().with(job.withRound(move.toCopy(due), left, step.index())));
+                state.jobs().with(job.withRound(move.withCopying(due), left, step.index())));
     }
 
     /** A group of the new pool has copied a layer. */

@@ -121,12 +121,12 @@ public final class DelayedChanges {
         LockBook book = step.state().locks();
         LockSettings settings = book.settings();
         Result result =
-                step.on(step.state().withLocks(book.with(settings.withoutDelay())))
+                step.on(step.state().withLocks(book.withSettings(settings.withoutDelay())))
                         .attempt(trial -> trial.apply(change));
         ControlState after = result.state();
         return change instanceof LockCommand.SetLock && result.outcome() instanceof Outcome.Applied
                 ? result
-                : result.with(after.withLocks(after.locks().with(settings)));
+                : result.with(after.withLocks(after.locks().withSettings(settings)));
     }
 
     /**

@@ -138,7 +138,7 @@ public final class LockRules {
     private static Result set(Step step, LockSettings wanted) {
         Rejection.requireValid("", wanted.problem());
         ControlState state = step.state();
-        LockBook book = state.locks().with(wanted);
+        LockBook book = state.locks().withSettings(wanted);
         if (wanted.trashSecondsMin() == 0) {
             book = book.withTrash(Collections.emptySortedMap());
         } else if (state.locks().settings().trashSecondsMin() == 0) {
@@ -202,8 +202,8 @@ public final class LockRules {
                                                 votes.stream().filter(isOnThis.negate()).toList()))
                         .orElse(
                                 LockBook.EMPTY
-                                        .withClock(book.clockMillis())
-                                        .with(book.settings().withoutClusterLock()));
+                                        .withClockMillis(book.clockMillis())
+                                        .withSettings(book.settings().withoutClusterLock()));
         return step.applied(state.withLocks(released));
     }
 
@@ -213,7 +213,7 @@ public final class LockRules {
             throw Rejection.stale("the clock of the locks has advanced meanwhile; measure again");
         }
         LockBook book =
-                former.withClock(
+                former.withClockMillis(
                         former.clockMillis()
                                 + Math.clamp(command.elapsedMillis(), 0, LockBook.STEP_MILLIS_MAX));
         LockBook left =

@@ -103,7 +103,7 @@ public final class LockingSchedules {
                                 SortedMaps.with(
                                         state.schedules(),
                                         schedule.name(),
-                                        schedule.done(command.dueMillis()))));
+                                        schedule.withDoneMillis(command.dueMillis()))));
     }
 
     private static long lockSeconds(ControlState state, SnapshotSchedule schedule) {
@@ -158,7 +158,7 @@ public final class LockingSchedules {
                         && volume.layers().snapshots().get(layer) instanceof SnapshotRecord snapshot
                         && snapshot.name().startsWith(MirrorPoint.PREFIX)
                 ? state.withVolume(
-                        volume.with(
+                        volume.withLayers(
                                 volume.layers()
                                         .changed(snapshot.with(name, snapshot.isProtected()))))
                 : state;
@@ -219,7 +219,7 @@ public final class LockingSchedules {
     private static boolean mayNeedMore(StateChange change, String schedule) {
         SnapshotSchedule former = change.before().schedules().get(schedule);
         SnapshotSchedule now = change.after().schedules().get(schedule);
-        return now != null && !now.done(0).equals(former == null ? null : former.done(0));
+        return now != null && !now.withDoneMillis(0).equals(former == null ? null : former.withDoneMillis(0));
     }
 
     /** How many snapshots of each volume its locking schedules have at most. */

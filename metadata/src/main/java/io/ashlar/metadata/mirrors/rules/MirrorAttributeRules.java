@@ -83,7 +83,7 @@ final class MirrorAttributeRules {
             labels.keySet().retainAll(wanted.labels().keySet());
         }
         if (!labels.equals(volume.traits().labels())) {
-            edit.tryState(edit.state().withVolume(volume.with(volume.traits().withLabels(labels))));
+            edit.tryState(edit.state().withVolume(volume.withTraits(volume.traits().withLabels(labels))));
         }
         boolean isLimited =
                 !wanted.limits().isNone() || (previous != null && !previous.limits().isNone());
@@ -150,7 +150,7 @@ final class MirrorAttributeRules {
         }
         List<VolumeRecord> renamed =
                 names.entrySet().stream()
-                        .map(each -> edit.volume(each.getKey()).named(each.getValue()))
+                        .map(each -> edit.volume(each.getKey()).withName(each.getValue()))
                         .toList();
         if (!edit.tryState(state.withVolumes(renamed))) {
             return false;

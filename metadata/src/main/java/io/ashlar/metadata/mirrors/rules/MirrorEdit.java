@@ -144,7 +144,7 @@ final class MirrorEdit {
             Refusals.requireNoImport(step(), volume);
             LayerChecks.checkNewSnapshot(step(), volume, own, volumes.size());
             layers.put(each, volume.layer());
-            frozen.add(volume.with(volume.layers().frozen(own, volume.bytes(), millis)));
+            frozen.add(volume.withLayers(volume.layers().frozen(own, volume.bytes(), millis)));
         }
         state = state.withVolumes(frozen);
         next.points.add(new MirrorPoint(id, millis, layers, isAbandoned));
@@ -208,7 +208,7 @@ final class MirrorEdit {
         ImportRecord running = new ImportRecord(stream, base == null ? 0 : base.layer(), true, 0);
         state =
                 state.withVolume(
-                                volume.withBytes(bytes).with(volume.traits().with(Durability.SYNC)))
+                                volume.withBytes(bytes).withTraits(volume.traits().withDurability(Durability.SYNC)))
                         .withImports(state.imports().with(id, running));
     }
 
@@ -246,9 +246,9 @@ final class MirrorEdit {
         state =
                 state.withVolume(
                         to == null
-                                ? volume.with(volume.layers().formatted())
+                                ? volume.withLayers(volume.layers().formatted())
                                 : volume.withBytes(to.bytes())
-                                        .with(volume.layers().opened().rolledBack(id, to)));
+                                        .withLayers(volume.layers().opened().rolledBack(id, to)));
     }
 
     void add(VolumeId id, UUID key) {

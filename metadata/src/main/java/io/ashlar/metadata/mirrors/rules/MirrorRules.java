@@ -154,7 +154,7 @@ public final class MirrorRules {
         for (VolumeId id : held) {
             VolumeRecord volume = after.volumes().get(id);
             if (volume != null && volume.layer() == before.volume(id).layer()) {
-                opened.add(volume.with(volume.layers().opened()));
+                opened.add(volume.withLayers(volume.layers().opened()));
             }
         }
         return opened.isEmpty() ? after : after.withVolumes(opened);

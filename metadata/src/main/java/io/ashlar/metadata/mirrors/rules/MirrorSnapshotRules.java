@@ -69,7 +69,7 @@ final class MirrorSnapshotRules {
         ControlState state = edit.state();
         ControlState next =
                 state.withVolume(
-                                volume.with(
+                                volume.withLayers(
                                         layers.changed(
                                                 taken.with(name, snapshot.isProtected())
                                                         .withLabels(snapshot.labels()))))
@@ -154,7 +154,7 @@ final class MirrorSnapshotRules {
                                 isAvailable ? wanted.name() : snapshot.name(),
                                 snapshot.isProtected() || wanted.isProtected())
                         .withLabels(wanted.labels());
-        edit.setState(edit.state().withVolume(volume.with(layers.changed(changed))));
+        edit.setState(edit.state().withVolume(volume.withLayers(layers.changed(changed))));
         share(edit, id, layer);
     }
 
@@ -167,7 +167,7 @@ final class MirrorSnapshotRules {
                 if (shared.contains(snapshot.layer())) {
                     String name = substitute(volume, MirrorPoint.RESYNC_PREFIX + snapshot.name());
                     volume =
-                            volume.with(
+                            volume.withLayers(
                                     volume.layers()
                                             .changed(snapshot.with(name, snapshot.isProtected())));
                     state = state.withImports(state.imports().without(id, snapshot.layer()));

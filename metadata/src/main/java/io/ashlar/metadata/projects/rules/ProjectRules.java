@@ -194,7 +194,7 @@ public final class ProjectRules {
                                         each.withMappings(
                                                 SortedMaps.without(each.hosts(), host),
                                                 each.groups()));
-                next = next.withVolume(volume.with(volume.traits().with(kept)));
+                next = next.withVolume(volume.withTraits(volume.traits().withTrashed(kept)));
             }
         }
         return next;

@@ -22,7 +22,7 @@ final class QualifiedNames {
     private Command of(Command command) {
         return switch (command) {
             case HostCommand.KeepMappings(var change) -> new HostCommand.KeepMappings(of(change));
-            case VolumeCommand.CreateVolume c -> c.named(of(c.name()));
+            case VolumeCommand.CreateVolume c -> c.withName(of(c.name()));
             case SnapshotCommand.CreateForEveryHost(var volume) ->
                     new SnapshotCommand.CreateForEveryHost(of(volume));
             case SnapshotCommand.CreateLabeled(var creation, var labels) ->
@@ -38,7 +38,7 @@ final class QualifiedNames {
             case VolumeCommand.RestoreVolume(var volume, var name) ->
                     new VolumeCommand.RestoreVolume(volume, of(name));
             case SnapshotCommand.SetSchedule(var schedule) ->
-                    new SnapshotCommand.SetSchedule(schedule.named(of(schedule.name())));
+                    new SnapshotCommand.SetSchedule(schedule.withName(of(schedule.name())));
             case SnapshotCommand.DeleteSchedule(var name) ->
                     new SnapshotCommand.DeleteSchedule(of(name));
             case SnapshotCommand.NoteSchedule(var name, long millis) ->

@@ -81,7 +81,7 @@ public final class CloneRules {
         Refusals.requireNoImport(step, source);
         List<LayerSpan> spans = source.layers().layers(source.id());
         Result created = create(step, draft, source, spans, source.bytes(), command.bytes());
-        return created.with(created.state().withVolume(source.with(source.layers().opened())));
+        return created.with(created.state().withVolume(source.withLayers(source.layers().opened())));
     }
 
     /**
@@ -129,7 +129,7 @@ public final class CloneRules {
                         draft.lun(),
                         ReservationTable.EMPTY,
                         VolumeTraits.NONE
-                                .with(source.traits().durability())
+                                .withDurability(source.traits().durability())
                                 .withOrigin(draft.origin()),
                         source.key());
         return step.applied(state.withVolume(clone), id.value());

@@ -35,7 +35,7 @@ public final class CopyPointRules {
         }
         long layer = volume.layers().newest();
         VolumeLayers frozen = volume.layers().frozenForCopies(volume.bytes(), command.key());
-        return step.applied(step.state().withVolume(volume.with(frozen)), layer);
+        return step.applied(step.state().withVolume(volume.withLayers(frozen)), layer);
     }
 
     /** A copy point first becomes unreadable and is removed by a second command. Idempotent. */
@@ -48,6 +48,6 @@ public final class CopyPointRules {
         if (PoolMoves.needs(step.state(), volume.id(), command.layer())) {
             throw Rejection.inUse("it is being copied to another pool");
         }
-        return step.applied(volume.with(volume.layers().ended(command.layer())));
+        return step.applied(volume.withLayers(volume.layers().ended(command.layer())));
     }
 }

@@ -45,7 +45,7 @@ final class ScheduleRules {
                 schedule.name(),
                 former == null
                         ? schedule
-                        : schedule.done(Math.max(schedule.doneMillis(), former.doneMillis())));
+                        : schedule.withDoneMillis(Math.max(schedule.doneMillis(), former.doneMillis())));
         return step.applied(state.withSchedules(Collections.unmodifiableSortedMap(all)));
     }
 
@@ -63,7 +63,7 @@ final class ScheduleRules {
             throw notFound(command.name());
         }
         TreeMap<String, SnapshotSchedule> all = new TreeMap<>(step.state().schedules());
-        all.put(schedule.name(), schedule.done(command.doneMillis()));
+        all.put(schedule.name(), schedule.withDoneMillis(command.doneMillis()));
         return step.applied(step.state().withSchedules(Collections.unmodifiableSortedMap(all)));
     }
 

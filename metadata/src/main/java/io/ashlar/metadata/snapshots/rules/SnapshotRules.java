@@ -73,7 +73,7 @@ public final class SnapshotRules {
             VolumeRecord volume = state.volume(part.volume());
             state =
                     state.withVolume(
-                            volume.with(
+                            volume.withLayers(
                                     volume.layers()
                                             .frozen(
                                                     command.name(),
@@ -99,7 +99,7 @@ public final class SnapshotRules {
         }
         SnapshotRecord changed =
                 snapshot.with(name, command.isProtected().orElse(snapshot.isProtected()));
-        return step.applied(volume.with(volume.layers().changed(changed)));
+        return step.applied(volume.withLayers(volume.layers().changed(changed)));
     }
 
     /**
@@ -139,7 +139,7 @@ public final class SnapshotRules {
         }
         return step.applied(
                 step.state()
-                        .withVolume(volume.with(volume.layers().without(snapshot)))
+                        .withVolume(volume.withLayers(volume.layers().without(snapshot)))
                         .withImports(
                                 step.state().imports().without(volume.id(), snapshot.layer())));
     }
@@ -153,7 +153,7 @@ public final class SnapshotRules {
         LayerChecks.checkDepth(step, volume.name(), to.layers(volume.id()));
         VolumeLayers kept =
                 volume.layers().frozen(command.safetyName(), volume.bytes(), command.millis());
-        return rolledBack(step, volume.with(kept), to);
+        return rolledBack(step, volume.withLayers(kept), to);
     }
 
     static Result revert(Step step, SnapshotCommand.Revert command) {
@@ -161,7 +161,7 @@ public final class SnapshotRules {
         SnapshotRecord to = LayerChecks.snapshot(volume, command.layer());
         Refusals.requireNoImport(step, volume);
         LayerChecks.checkDepth(step, volume.name(), to.layers(volume.id()));
-        return rolledBack(step, volume.with(volume.layers().opened()), to);
+        return rolledBack(step, volume.withLayers(volume.layers().opened()), to);
     }
 
     /**
@@ -171,7 +171,7 @@ public final class SnapshotRules {
         // Grow to the snapshot's size: it would be truncated otherwise, and the hidden part would
         // reappear later.
         VolumeRecord whole = volume.withBytes(Math.max(volume.bytes(), to.bytes()));
-        return step.applied(whole.with(volume.layers().rolledBack(volume.id(), to)));
+        return step.applied(whole.withLayers(volume.layers().rolledBack(volume.id(), to)));
     }
 
     static Result format(Step step, SnapshotCommand.FormatVolume command) {
@@ -187,6 +187,6 @@ public final class SnapshotRules {
                             + " any more; check it and try again");
         }
         Refusals.requireNoImport(step, volume);
-        return step.applied(volume.with(volume.layers().formatted()));
+        return step.applied(volume.withLayers(volume.layers().formatted()));
     }
 }

@@ -97,7 +97,7 @@ public final class SnapshotViews {
     private static ControlState named(
             ControlState state, VolumeId view, MappingBook.Source source) {
         String name = nameOf(state, source);
-        return name == null ? state : state.withVolume(state.volume(view).named(name));
+        return name == null ? state : state.withVolume(state.volume(view).withName(name));
     }
 
     /** Null if the snapshot or its volume is deleted. */

@@ -36,7 +36,7 @@ final class ImportRules {
                 new ImportRecord(command.stream(), command.base(), command.base() == 0, 0);
         return step.applied(
                 step.state()
-                        .withVolume(volume.with(volume.layers().opened()))
+                        .withVolume(volume.withLayers(volume.layers().opened()))
                         .withImports(step.state().imports().with(volume.id(), record)));
     }
 
@@ -83,14 +83,14 @@ final class ImportRules {
         ImportBook ended = state.imports().ended(volume.id());
         if (command.snapshot().isEmpty()) {
             return step.applied(
-                    state.withVolume(volume.with(volume.layers().opened())).withImports(ended));
+                    state.withVolume(volume.withLayers(volume.layers().opened())).withImports(ended));
         }
         LayerChecks.checkSnapshotName(command.snapshot());
         LayerChecks.checkNewSnapshot(step, volume, command.snapshot(), 1);
         VolumeLayers frozen =
                 volume.layers().frozen(command.snapshot(), volume.bytes(), command.millis());
         return step.applied(
-                state.withVolume(volume.with(frozen))
+                state.withVolume(volume.withLayers(frozen))
                         .withImports(
                                 ended.withOrigin(volume.id(), volume.layer(), command.origin())));
     }
@@ -113,7 +113,7 @@ final class ImportRules {
                         ? volume.layers().opened().onTopOf(shown(volume, base))
                         : volume.layers().opened(); // nothing was written
         return step.applied(
-                state.withVolume(volume.with(before))
+                state.withVolume(volume.withLayers(before))
                         .withImports(state.imports().ended(volume.id())));
     }
 

@@ -27,7 +27,7 @@ public final class LabelRules {
         Rejection.requireValid(
                 "volume " + volume.name() + ": ",
                 problem(command.labels(), labels.size(), Limits.LABELS_PER_VOLUME_MAX));
-        return step.applied(volume.with(volume.traits().withLabels(labels)));
+        return step.applied(volume.withTraits(volume.traits().withLabels(labels)));
     }
 
     public static Result label(Step step, SnapshotCommand.LabelSnapshot command) {
@@ -37,7 +37,7 @@ public final class LabelRules {
         Rejection.requireValid(
                 "snapshot " + snapshot.name() + ": ",
                 problem(command.labels(), labels.size(), Limits.LABELS_PER_SNAPSHOT_MAX));
-        return step.applied(volume.with(volume.layers().changed(snapshot.withLabels(labels))));
+        return step.applied(volume.withLayers(volume.layers().changed(snapshot.withLabels(labels))));
     }
 
     /** Applies the creation and the labels, or neither. */

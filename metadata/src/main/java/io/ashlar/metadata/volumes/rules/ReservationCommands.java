@@ -42,7 +42,7 @@ final class ReservationCommands {
             return step.applied(state, ReservationVerdict.NO_ROOM.code());
         }
         ControlState next =
-                after.equals(volume.reservations()) ? state : state.withVolume(volume.with(after));
+                after.equals(volume.reservations()) ? state : state.withVolume(volume.withReservations(after));
         if (step.isVersion3()) {
             if (!Shares.hasRoom(step, BoundedCollection.REGISTRATIONS, next)) {
                 return step.applied(state, ReservationVerdict.NO_ROOM.code());
@@ -86,7 +86,7 @@ final class ReservationCommands {
             ReservationTable table = volume.reservations();
             next =
                     next.withVolume(
-                            volume.with(
+                            volume.withReservations(
                                     new ReservationTable(
                                             table.generation(),
                                             table.registrations(),

@@ -46,7 +46,7 @@ public final class SpanRules {
         SpanJoins joins = new SpanJoins(volume.id(), command.vacancies());
         List<VolumeRecord> changed = new ArrayList<>();
         for (VolumeRecord each : state.withDependents(volume.id())) {
-            changed.add(each.with(each.layers().withSpans(each.id(), joins::apply)));
+            changed.add(each.withLayers(each.layers().withSpans(each.id(), joins::apply)));
         }
         return step.applied(state.withVolumes(changed));
     }
@@ -59,7 +59,7 @@ public final class SpanRules {
                             + volume.name()
                             + " is being imported, mirrored to, moved or recovered; try again later");
         }
-        return step.applied(volume.with(volume.layers().opened()));
+        return step.applied(volume.withLayers(volume.layers().opened()));
     }
 
     /** Imports, fills, mirror transfers and pool moves decide themselves when a layer is frozen. */

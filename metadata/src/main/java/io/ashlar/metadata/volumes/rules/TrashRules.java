@@ -37,7 +37,7 @@ public final class TrashRules {
         LayerChecks.checkRemovable(step, volume);
         Trashed trashed = trashed(state, volume, command.millis());
         VolumeRecord hidden =
-                volume.withAnyHostLun(-1).with(volume.traits().with(Optional.of(trashed)));
+                volume.withAnyHostLun(-1).withTraits(volume.traits().withTrashed(Optional.of(trashed)));
         return step.applied(withoutMappings(state, volume).withVolume(hidden));
     }
 
@@ -53,8 +53,8 @@ public final class TrashRules {
         Trashed hidden = new Trashed(command.millis(), -1, 0, none, none);
         VolumeRecord deleted =
                 volume.withAnyHostLun(-1)
-                        .with(volume.traits().with(Optional.of(hidden)).deleted())
-                        .with(volume.layers().formatted().with(Collections.emptySortedMap()));
+                        .withTraits(volume.traits().withTrashed(Optional.of(hidden)).deleted())
+                        .withLayers(volume.layers().formatted().with(Collections.emptySortedMap()));
         return step.applied(
                 state.withVolume(deleted)
                         .withoutSettingsOf(volume.id())
@@ -75,9 +75,9 @@ public final class TrashRules {
                 trashed.anyHostLun() != -1
                         && HostRules.takenForAny(state, trashed.anyHostLun()) == null;
         VolumeRecord back =
-                volume.named(command.name())
+                volume.withName(command.name())
                         .withAnyHostLun(isFree ? trashed.anyHostLun() : -1)
-                        .with(volume.traits().with(Optional.empty()));
+                        .withTraits(volume.traits().withTrashed(Optional.empty()));
         ControlState next = state.withVolume(back);
         // Each former mapping is restored with the same LUN, or not at all.
         for (var group : trashed.groups().entrySet()) {
@@ -142,7 +142,7 @@ public final class TrashRules {
                     && part.leftMillis() >= 0
                     && part.leftMillis() < trashed.leftMillis()) {
                 Optional<Trashed> older = Optional.of(trashed.withLeft(part.leftMillis()));
-                state = state.withVolume(volume.with(volume.traits().with(older)));
+                state = state.withVolume(volume.withTraits(volume.traits().withTrashed(older)));
             }
         }
         return step.applied(state);

@@ -69,14 +69,14 @@ public final class VolumeRules {
         if (!command.labels().isEmpty()) {
             return LabelRules.labelCreated(
                     step,
-                    step.nested(command.labeled(Collections.emptySortedMap())),
+                    step.nested(command.withLabels(Collections.emptySortedMap())),
                     command.labels());
         }
         if (command.isForEveryHost()) {
-            return HostRules.mapCreatedToEvery(step, step.nested(command.forEveryHost(false)));
+            return HostRules.mapCreatedToEvery(step, step.nested(command.withIsForEveryHost(false)));
         }
         if (command.durability() == Durability.REPLICATED) {
-            return replicated(step.nested(command.with(Durability.SYNC)));
+            return replicated(step.nested(command.withDurability(Durability.SYNC)));
         }
         ControlState state = step.state();
         String name = command.name();
@@ -132,7 +132,7 @@ public final class VolumeRules {
         VolumeRecord volume = created.state().volume(new VolumeId(created.value()));
         return created.with(
                 created.state()
-                        .withVolume(volume.with(volume.traits().with(Durability.REPLICATED))));
+                        .withVolume(volume.withTraits(volume.traits().withDurability(Durability.REPLICATED))));
     }
 
     static Result resealKey(Step step, VolumeCommand.ResealVolumeKey command) {
@@ -194,7 +194,7 @@ public final class VolumeRules {
             return step.applied(step.state());
         }
         checkName(step, command.name());
-        return step.applied(volume.named(command.name()));
+        return step.applied(volume.withName(command.name()));
     }
 
     /** Checks that a volume can have a name. Trashed volumes do not keep their names reserved. */
@@ -256,7 +256,7 @@ public final class VolumeRules {
                         : volume.layers().frozen(command.keep(), volume.bytes(), command.millis());
         VolumeRecord smaller = volume.withBytes(command.bytes());
         return step.applied(
-                smaller.with(next.onTopOf(smaller.within(volume.layers().layers(volume.id())))));
+                smaller.withLayers(next.onTopOf(smaller.within(volume.layers().layers(volume.id())))));
     }
 
     /**
@@ -273,7 +273,7 @@ public final class VolumeRules {
         Refusals.requireNoImport(step, volume);
         Refusals.requireNoMove(step, volume);
         return step.applied(
-                volume.with(volume.layers().opened()).with(volume.traits().with(Durability.SYNC)));
+                volume.withLayers(volume.layers().opened()).withTraits(volume.traits().withDurability(Durability.SYNC)));
     }
 
     private static void checkShrink(

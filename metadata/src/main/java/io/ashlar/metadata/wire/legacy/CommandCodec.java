@@ -379,12 +379,12 @@ public final class CommandCodec {
                 if (created != CREATE_VOLUME && created != CREATE_ENCRYPTED_VOLUME) {
                     throw new WireFormatException("a replicated volume is not created");
                 }
-                yield ((VolumeCommand.CreateVolume) read(in)).with(Durability.REPLICATED);
+                yield ((VolumeCommand.CreateVolume) read(in)).withDurability(Durability.REPLICATED);
             }
             case CREATE_FOR_EVERY_HOST ->
                     switch (in.isReadable() ? in.getByte(in.readerIndex()) : 0) {
                         case CREATE_VOLUME, CREATE_ENCRYPTED_VOLUME, CREATE_REPLICATED_VOLUME ->
-                                ((VolumeCommand.CreateVolume) read(in)).forEveryHost(true);
+                                ((VolumeCommand.CreateVolume) read(in)).withIsForEveryHost(true);
                         case CLONE_VOLUME -> new SnapshotCommand.CreateForEveryHost(read(in));
                         default ->
                                 throw new WireFormatException(

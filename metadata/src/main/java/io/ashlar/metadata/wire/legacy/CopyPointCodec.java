@@ -82,7 +82,7 @@ public final class CopyPointCodec {
                     throw new WireFormatException(id + " has a copy point of " + contents.layer());
                 }
             }
-            volumes.put(id, volume.with(volume.layers().with(points)));
+            volumes.put(id, volume.withLayers(volume.layers().with(points)));
         }
     }
 }

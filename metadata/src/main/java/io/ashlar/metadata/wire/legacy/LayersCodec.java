@@ -94,7 +94,7 @@ public final class LayersCodec {
             }
             volumes.put(
                     id,
-                    volume.with(
+                    volume.withLayers(
                             new VolumeLayers(
                                     volume.layer(),
                                     since,

@@ -116,7 +116,7 @@ public static List<AgeTrash.Part> readAged(ByteBuf in) { return Wire.readList(in
                 volumes,
                 "durability",
                 TraitsCodec::isReplicated,
-                volume -> volume.with(volume.traits().with(Durability.REPLICATED)));
+                volume -> volume.withTraits(volume.traits().withDurability(Durability.REPLICATED)));
     }
 
     private static boolean isReplicated(VolumeRecord volume) {
@@ -174,7 +174,7 @@ public static List<AgeTrash.Part> readAged(ByteBuf in) { return Wire.readList(in
                     || traits.equals(VolumeTraits.NONE)) {
                 throw new WireFormatException("traits of " + id + ", which is not there");
             }
-            volumes.put(id, volume.with(traits));
+            volumes.put(id, volume.withTraits(traits));
         }
     }
 
