@@ -17,7 +17,6 @@ import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.simulation.check.Violation;
-import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.ArrayList;
@@ -33,6 +32,18 @@ import org.junit.jupiter.api.Test;
  */
 final class QueuedWritesTest {
     private static final List<Long> SEEDS = LongStream.range(1, 17).boxed().toList();
+
+    /** Slow enough that a listing can overtake the queue of writes. */
+    private static final SimDisk.Settings SLOW_WRITES =
+            new SimDisk.Settings(
+                    5 * SimWorld.MILLI,
+                    20 * SimWorld.MILLI,
+                    SimWorld.MILLI,
+                    5 * SimWorld.MILLI,
+                    0,
+                    SimWorld.MILLI,
+                    SimDisk.Flaw.NONE);
+
     private static final int CHUNKS = 24;
     private static final int CHUNK_BYTES = Sizes.CHUNK_BYTES_MIN;
     private static final int LOG_ENTRIES = 16;
@@ -67,7 +78,7 @@ final class QueuedWritesTest {
         SimulatedCluster cluster =
                 new SimulatedCluster(
                         seed,
-                        Options.random(seed).on(3, 3, 1, 1).withEndWithPowerCut(false),
+                        CalmOptions.of(seed, new Options.Cluster(3, 1, 3, 1, 1)).with(SLOW_WRITES),
                         new ReplicationProgram(rules, settings),
                         false);
         cluster.world().runFor(SimWorld.SECOND);
@@ -91,6 +102,17 @@ final class QueuedWritesTest {
         SimDisk hung = cluster.simNode(secondary).disks().getFirst();
 
         hung.keepBusy(HANG);
+        // As a learner, it queues writes that are committed without it.
+        cluster.world()
+                .runUntil(
+                        () ->
+                                !cluster.newest()
+                                        .placementGroups()
+                                        .get(group.id())
+                                        .members()
+                                        .containsKey(secondary),
+                        HANG);
+        cluster.world().runFor(SimWorld.SECOND / 2);
         byte[] bytes = new byte[Sizes.BLOCK_BYTES];
         Arrays.fill(bytes, (byte) 7);
         Payload data = Payload.of(bytes);
@@ -99,10 +121,15 @@ final class QueuedWritesTest {
                 cluster,
                 volume,
                 chunk -> new PgRequest.Write(group.id(), 1, chunk, 0, data, checksums));
+        // Its catch-up ends, so it misses the trims.
+        cluster.pause(secondary);
+        cluster.world().runFor(4 * SimWorld.SECOND);
+
         forEachChunk(
                 cluster,
                 volume,
                 chunk -> new PgRequest.Trim(group.id(), 1, new BlockRange(chunk, 0, 1)));
+        cluster.resume(secondary);
         cluster.world().runFor(HANG);
         cluster.healAllFaults();
         cluster.convergence().await(LONG);
@@ -116,12 +143,14 @@ final class QueuedWritesTest {
     private static void forEachChunk(
             SimulatedCluster cluster, VolumeId volume, Function<ChunkId, PgRequest> request) {
         List<PgReply> replies = new ArrayList<>();
-        CloneWorkload.Tools tools = cluster.tools();
+        NodeId primary = cluster.newest().placementGroups().values().iterator().next().primary();
+        SimNode.Life life = cluster.simNode(primary).life();
         for (int index = 0; index < CHUNKS; index++) {
-            tools.groups()
+            life.program()
+                    .groups()
                     .submit(
                             request.apply(new ChunkId(volume, ChunkId.FIRST_LAYER, index)),
-                            tools.shard(),
+                            life.process().shard("client"),
                             replies::add);
         }
         assertThat(cluster.world().runUntil(() -> replies.size() == CHUNKS, HANG)).isTrue();

@@ -2,6 +2,7 @@ package io.ashlar.simulation.initiator;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimShard;
@@ -62,6 +63,7 @@ public final class DirectPath implements HostPath {
     private final SimWorld world;
     private final SimRandom random;
     private final NodeId host;
+    private final SimNetwork network;
     private final SimProcess process;
     private final VolumeService service;
     private final Listener listener;
@@ -97,6 +99,7 @@ public final class DirectPath implements HostPath {
     public DirectPath(
             HostStyle style, int port, HostLink link, VolumeService service, Listener listener) {
         this.style = style;
+        this.network = link.network();
         this.process = link.process();
         this.world = process.world();
         this.toNode = link.toNode();
@@ -187,7 +190,7 @@ public final class DirectPath implements HostPath {
 
     /** The front end reads at its own pace, with occasional long stalls. */
     private long drawWait() {
-        return random.chance(style.stallChance())
+        return random.chance(style.stallChance()) && !network.areHostsPrompt()
                 ? random.skewed(SimWorld.MILLI, 4 * SimWorld.SECOND)
                 : random.skewed(SimWorld.MICRO, SimWorld.MILLI);
     }

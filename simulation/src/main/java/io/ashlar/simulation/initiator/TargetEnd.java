@@ -9,6 +9,7 @@ import io.ashlar.iscsi.session.ConnectionMachine;
 import io.ashlar.iscsi.session.ConnectionMachine.Event;
 import io.ashlar.iscsi.session.Effects;
 import io.ashlar.iscsi.session.TargetContext;
+import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimShard;
@@ -34,6 +35,7 @@ final class TargetEnd implements Effects {
     private static final double STALL_CHANCE = 0.01;
     private static final int UNSENT_BYTES_MAX = 32 * 1024;
 
+    private final SimNetwork network;
     private final SimProcess process;
     private final SimRandom random;
     private final SimShard shard;
@@ -51,6 +53,7 @@ final class TargetEnd implements Effects {
      * @param shard shared by all connections of a session
      */
     TargetEnd(TargetContext target, HostLink link, SimShard shard, Host host) {
+        this.network = link.network();
         this.process = link.process();
         this.random = link.random();
         this.shard = shard;
@@ -100,7 +103,7 @@ final class TargetEnd implements Effects {
     private void readSoon() {
         SimWorld world = process.world();
         long wait = random.skewed(SimWorld.MICRO, SimWorld.MILLI);
-        if (random.chance(STALL_CHANCE)) {
+        if (random.chance(STALL_CHANCE) && !network.areHostsPrompt()) {
             long stall = random.skewed(SimWorld.MILLI, 4 * SimWorld.SECOND);
             if (random.chance(0.5)) {
                 shard.stall(stall);

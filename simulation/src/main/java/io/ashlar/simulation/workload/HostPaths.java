@@ -110,6 +110,17 @@ final class HostPaths {
         routes.put(path, route);
         path.login();
         watch(route, path);
+        if (network.areHostsPrompt()) {
+            awaitReset(path);
+        }
+    }
+
+    private void awaitReset(HostPath path) {
+        if (!path.process().isAlive()) {
+            listener.onLost(path);
+        } else if (isPath(path)) {
+            world.after(20 * SimWorld.MILLI, () -> awaitReset(path));
+        }
     }
 
     private HostPath path(SimulatedHost.Target target, int port) {

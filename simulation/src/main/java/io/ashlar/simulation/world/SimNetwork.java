@@ -62,6 +62,7 @@ public final class SimNetwork {
     private final SimRandom random;
     private final Settings settings;
     private boolean haveSpikesEnded;
+    private boolean areHostsPrompt;
 
     private final Map<NodeId, SimTransport> transports = new TreeMap<>();
     private final Set<Link> cuts = new HashSet<>();
@@ -91,6 +92,15 @@ public final class SimNetwork {
     /** Whether a message is ever delayed far beyond the usual latency. */
     public boolean hasSpikes() {
         return settings.spikeChance > 0 && !haveSpikesEnded;
+    }
+
+    /** From now on, front ends read without stalls, and hosts notice a dead node at once. */
+    public void makeHostsPrompt() {
+        areHostsPrompt = true;
+    }
+
+    public boolean areHostsPrompt() {
+        return areHostsPrompt;
     }
 
     /** From now on, all messages have the usual latency. */
