@@ -1,6 +1,7 @@
 package io.ashlar.chunkstore;
 
 import io.ashlar.chunkstore.journal.PayloadStore;
+import io.ashlar.common.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -59,7 +60,7 @@ public final class DiskParts {
         try {
             for (Path part : further(disk, needed(disk, limitBytes)).toList()) {
                 Files.createDirectories(part);
-                Directories.fsync(disk);
+                DurableFile.fsyncDirectory(disk);
             }
         } catch (IOException e) {
             throw new DeviceException(

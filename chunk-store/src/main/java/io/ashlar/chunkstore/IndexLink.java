@@ -1,5 +1,6 @@
 package io.ashlar.chunkstore;
 
+import io.ashlar.common.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +60,6 @@ public final class IndexLink {
                 Files.createSymbolicLink(next, target),
                 device.resolve(NAME),
                 StandardCopyOption.ATOMIC_MOVE);
-        Directories.fsync(device);
+        DurableFile.fsyncDirectory(device);
     }
 }

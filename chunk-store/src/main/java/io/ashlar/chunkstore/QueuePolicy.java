@@ -2,6 +2,7 @@ package io.ashlar.chunkstore;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A device's I/O scheduling policy. */
 public enum QueuePolicy {
@@ -14,12 +15,7 @@ public enum QueuePolicy {
 
     /** Looks up a policy by its lowercase name. */
     public static Optional<QueuePolicy> named(String name) {
-        for (QueuePolicy policy : values()) {
-            if (policy.toString().equals(name)) {
-                return Optional.of(policy);
-            }
-        }
-        return Optional.empty();
+        return Stream.of(values()).filter(policy -> policy.toString().equals(name)).findFirst();
     }
 
     @Override

@@ -24,6 +24,7 @@ import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -177,7 +178,18 @@ final class FormatInventory {
     }
 
     private void addConstants(Class<?> codec) throws IllegalAccessException {
-        for (Field field : codec.getDeclaredFields()) {
+        boolean isMessage = PeerMessage.class.isAssignableFrom(codec);
+        if (isMessage && codec.isInterface() && codec.getSimpleName().endsWith("Codec")) {
+            return;
+        }
+        List<Field> fields = new ArrayList<>(List.of(codec.getDeclaredFields()));
+        if (isMessage) {
+            // A message inherits its type from its generated codec.
+            Arrays.stream(codec.getFields())
+                    .filter(field -> field.getName().equals("TYPE"))
+                    .forEach(fields::add);
+        }
+        for (Field field : fields) {
             if (Modifier.isStatic(field.getModifiers())
                     && field.getType().isPrimitive()
                     && !field.isSynthetic()) {

@@ -16,9 +16,11 @@ final class MessageCodecSource {
             import java.util.Optional;
 
             public interface %1$sCodec extends io.ashlar.replication.PeerMessage {
+            int TYPE = %6$s;
+
             @Override
             default int type() {
-            return %2$s.TYPE;
+            return TYPE;
             }
             %3$s
             @Override
@@ -45,13 +47,14 @@ final class MessageCodecSource {
 
     static String of(Types types, Element message) {
         Encoded encoded = Objects.requireNonNull(message.getAnnotation(Encoded.class));
-        TypeMirror values = Model.classes(encoded::value).getFirst();
+        TypeMirror values = Model.classes(encoded::values).getFirst();
         RecordCoder coder = new RecordCoder(types, List.of(values));
         if (Model.method(values, "writeHead", 1).isPresent()) {
             coder.statements.append(values + ".writeHead(out);\n");
         }
         String read = coder.codeComponents(message.asType(), "message");
         String version = encoded.since() == 0 ? "" : VERSION.formatted(encoded.since());
-        return INTERFACE.formatted(Model.name(message), message, version, coder.statements, read);
+        return INTERFACE.formatted(
+                Model.name(message), message, version, coder.statements, read, encoded.type());
     }
 }

@@ -18,9 +18,7 @@ public record HostPort(String host, int port) {
      */
     public static HostPort parse(String text) {
         int colon = text.lastIndexOf(':');
-        if (colon <= 0) {
-            throw new IllegalArgumentException("'" + text + "' is not ADDRESS:PORT");
-        }
+        Check.argument(colon > 0, "'%s' is not ADDRESS:PORT", text);
         String host = text.substring(0, colon);
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);

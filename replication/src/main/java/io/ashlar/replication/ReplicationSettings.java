@@ -55,5 +55,4 @@ public record ReplicationSettings(
                 .copyBytesInFlight(pieceBytesInFlight)
                 .build();
     }
-
 }

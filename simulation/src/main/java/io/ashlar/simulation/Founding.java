@@ -99,7 +99,8 @@ record Founding(
                             owners.get(i % owners.size()).record().process(),
                             i);
             boolean isCached = options.cached() && i == 0;
-            VolumeId volume = created(log, isCached ? create.withDurability(Durability.REPLICATED) : create);
+            VolumeId volume =
+                    created(log, isCached ? create.withDurability(Durability.REPLICATED) : create);
             volumes.add(volume);
             for (int chunk = 0; chunk < options.load().chunksPerVolume(); chunk++) {
                 regions.addAll(Region.ofChunk(volume, chunk));

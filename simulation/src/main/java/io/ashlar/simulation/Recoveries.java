@@ -28,15 +28,9 @@ import java.util.Optional;
  * Stops all nodes in the middle of a run, and recovers the cluster from its newest state and a
  * survey of the disks (docs/protocol.md, "Rules of recovery"). No acknowledged write may be lost.
  */
-final class Recoveries {
+record Recoveries(SimulatedCluster cluster) {
     private static final long WALL_CLOCK_MILLIS = 1_800_000_000_000L;
     private static final long OPEN_NANOS_MAX = 5 * SimWorld.SECOND;
-
-    private final SimulatedCluster cluster;
-
-    Recoveries(SimulatedCluster cluster) {
-        this.cluster = cluster;
-    }
 
     /** Runs the world meanwhile. Nothing else may start a node until it returns. */
     void recover() {

@@ -120,7 +120,8 @@ public final class ReplicationProgram implements NodeProgram {
                         random.pick(List.of(8 * 1024, shipped.copyBytes())),
                         random.pick(List.of(16 * 1024, shipped.copyBytesInFlight())))
                 .withStableNanos(random.pick(List.of(100_000_000L, shipped.stableNanos())))
-                .withLearnBytesInFlight(random.pick(List.of(16L << 10, shipped.learnBytesInFlight())));
+                .withLearnBytesInFlight(
+                        random.pick(List.of(16L << 10, shipped.learnBytesInFlight())));
     }
 
     /** Random scrub settings: continuous or on request, with various piece sizes. */

@@ -1015,10 +1015,10 @@ public final class SimulatedCluster
             reconfigurations += config.epoch() - 1;
             leads += config.primaryEpoch() > 1 ? 1 : 0;
         }
-        long takeovers = 0;
-        for (VolumeRecord record : log.newest().volumes().values()) {
-            takeovers += record.accessEpoch() - 1;
-        }
+        long takeovers =
+                log.newest().volumes().values().stream()
+                        .mapToLong(it -> it.accessEpoch() - 1)
+                        .sum();
         return new RunStatistics(
                 1,
                 ledger.history().doneWrites(),

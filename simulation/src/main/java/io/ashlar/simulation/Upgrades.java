@@ -12,14 +12,8 @@ import io.ashlar.simulation.world.SimWorld;
  * A rolling upgrade. All nodes run the current code, but announce an older build until they are
  * upgraded, so the cluster uses the formats and rules of that version.
  */
-final class Upgrades {
+record Upgrades(SimulatedCluster cluster) {
     private static final long FINALIZE_NANOS = 500 * SimWorld.MILLI;
-
-    private final SimulatedCluster cluster;
-
-    Upgrades(SimulatedCluster cluster) {
-        this.cluster = cluster;
-    }
 
     /** Finalizes each version some time after all nodes have registered with it. */
     void finalizeWhenPossible() {

@@ -19,6 +19,25 @@ public sealed interface IoRequest {
 
     VolumeId volume();
 
+    /** The first byte that it addresses; 0 if it has no single range. */
+    default long offset() {
+        return 0;
+    }
+
+    /** The bytes that it addresses; 0 if it has no single range. */
+    default long bytes() {
+        return switch (this) {
+            case Read read -> read.length();
+            case Write write -> write.data().length();
+            case OrWrite or -> or.data().length();
+            case CompareAndWrite compare -> compare.data().length();
+            case Settle settle -> settle.mark().length();
+            case Zero zero -> zero.length();
+            case WriteCopy copy -> copy.length();
+            case TakeCopyPoint _, Format _, Flush _, ChangeReservations _ -> 0;
+        };
+    }
+
     /** Reads {@code length} bytes. Unwritten ranges read as zeros. */
     record Read(VolumeId volume, long offset, int length) implements IoRequest {}
 

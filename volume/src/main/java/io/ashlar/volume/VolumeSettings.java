@@ -135,5 +135,4 @@ public record VolumeSettings(
                 .ownedBytesMax(Math.min(ownedBytesMax, bytesMax))
                 .build();
     }
-
 }

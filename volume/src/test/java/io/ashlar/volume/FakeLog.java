@@ -126,7 +126,9 @@ final class FakeLog {
         ControlState state = newest();
         Pool pool = state.pools().get(1);
         history.add(
-                state.withPool(pool.withStriping(pool.striping().withCount(2 * pool.pgCount())), List.of())
+                state.withPool(
+                                pool.withStriping(pool.striping().withCount(2 * pool.pgCount())),
+                                List.of())
                         .at(state.index() + 1));
         world.nodes.values().forEach(node -> node.metadata.onAppended());
     }
@@ -134,7 +136,9 @@ final class FakeLog {
     /** From here on the volume acknowledges what is only cached. */
     void replicate(VolumeId volume) {
         VolumeRecord record = newest().volumes().get(volume);
-        append(record.withTraits(record.traits().withDurability(Durability.REPLICATED)), newest().nextVolumeId());
+        append(
+                record.withTraits(record.traits().withDurability(Durability.REPLICATED)),
+                newest().nextVolumeId());
     }
 
     private void append(VolumeRecord volume, long nextVolumeId) {

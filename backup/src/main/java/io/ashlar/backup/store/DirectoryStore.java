@@ -1,6 +1,7 @@
 package io.ashlar.backup.store;
 
 import io.ashlar.common.Reason;
+import io.ashlar.common.files.DurableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -60,7 +61,7 @@ record DirectoryStore(Path root, LongConsumer pace) implements ObjectStore {
                 channel.force(true);
             }
             boolean isNew = renameIfAbsent(draft, file);
-            fsync(directory);
+            DurableFile.fsyncDirectory(directory);
             return isNew;
         } catch (IOException e) {
             try {
@@ -120,13 +121,7 @@ record DirectoryStore(Path root, LongConsumer pace) implements ObjectStore {
         } catch (FileAlreadyExistsException _) {
             // Another writer was first.
         }
-        fsync(parent);
-    }
-
-    private static void fsync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        DurableFile.fsyncDirectory(parent);
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /** Reads a store's CPU, disk and memory use from the kernel during a run. */
-final class Meter {
+record Meter(Workplace place, Store store) {
     /** The unit of CPU time in /proc (USER_HZ). */
     private static final double TICKS_PER_SECOND = 100;
 
@@ -22,14 +22,6 @@ final class Meter {
     private static final int SYSTEM_TICKS = 12;
 
     private static final Duration SYNC_LIMIT = Duration.ofMinutes(2);
-
-    private final Workplace place;
-    private final Store store;
-
-    Meter(Workplace place, Store store) {
-        this.place = place;
-        this.store = store;
-    }
 
     /** Measures from the start of a load until all that it wrote is on the disk. */
     Measurement of(Supplier<Initiator.Report> load) {

@@ -2,7 +2,6 @@ package io.ashlar.chunkstore.rocks;
 
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.DeviceException;
-import io.ashlar.chunkstore.Directories;
 import io.ashlar.chunkstore.DiskParts;
 import io.ashlar.chunkstore.IndexLink;
 import io.ashlar.chunkstore.journal.DiskFile;
@@ -12,6 +11,7 @@ import io.ashlar.chunkstore.rocks.index.FlushStamp;
 import io.ashlar.chunkstore.rocks.space.ReserveFile;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.RandomSource;
+import io.ashlar.common.files.DurableFile;
 import io.ashlar.common.files.PrivateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,7 +74,7 @@ public final class DeviceDirectory {
             PrivateDirectory.restrict(directory);
             DeviceId device = new DeviceId(randomUuid(random));
             new RocksStore(config, directory.resolve(DATABASE), true, Optional.empty()).close();
-            Directories.fsync(directory.resolve(DATABASE));
+            DurableFile.fsyncDirectory(directory.resolve(DATABASE));
             makeBlocks(config, device);
             // Written last, so that a directory with an identity is complete.
             new DeviceIdentity(
@@ -82,7 +82,7 @@ public final class DeviceDirectory {
                     .write(directory);
             Path parent = directory.toAbsolutePath().getParent();
             if (parent != null) {
-                Directories.fsync(parent);
+                DurableFile.fsyncDirectory(parent);
             }
             return device;
         } catch (IOException e) {
@@ -107,7 +107,7 @@ public final class DeviceDirectory {
                     DeviceIdentity.tag(device),
                     (int) (config.journalBytes() / PayloadStore.BLOCK_BYTES));
         }
-        Directories.fsync(config.directory());
+        DurableFile.fsyncDirectory(config.directory());
     }
 
     /**
@@ -145,8 +145,8 @@ public final class DeviceDirectory {
                             StandardCopyOption.ATOMIC_MOVE);
                 }
             }
-            Directories.fsync(aside);
-            Directories.fsync(directory);
+            DurableFile.fsyncDirectory(aside);
+            DurableFile.fsyncDirectory(directory);
             return Optional.of(aside);
         } catch (IOException e) {
             throw new DeviceException(

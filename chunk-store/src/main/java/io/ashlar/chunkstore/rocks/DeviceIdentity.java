@@ -1,11 +1,12 @@
 package io.ashlar.chunkstore.rocks;
 
 import io.ashlar.chunkstore.DeviceException;
-import io.ashlar.chunkstore.Directories;
+import io.ashlar.common.Check;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.files.DurableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -115,9 +116,7 @@ public record DeviceIdentity(UUID cluster, DeviceId device, NodeId node, int ver
 
     private static String value(List<String> lines, int line, String name) {
         String text = lines.get(line);
-        if (!text.startsWith(name + " ")) {
-            throw new IllegalArgumentException("line " + (line + 1) + " is not " + name);
-        }
+        Check.argument(text.startsWith(name + " "), "line %s is not %s", line + 1, name);
         return text.substring(name.length() + 1);
     }
 
@@ -194,7 +193,7 @@ public record DeviceIdentity(UUID cluster, DeviceId device, NodeId node, int ver
             out.force(true);
         }
         Files.move(part, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-        Directories.fsync(directory);
+        DurableFile.fsyncDirectory(directory);
     }
 
     /** Returns a device's tag, which is unique to it and unknown to hosts. */

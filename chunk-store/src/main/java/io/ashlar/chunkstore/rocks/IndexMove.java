@@ -1,13 +1,13 @@
 package io.ashlar.chunkstore.rocks;
 
 import io.ashlar.chunkstore.DeviceConfig;
-import io.ashlar.chunkstore.Directories;
 import io.ashlar.chunkstore.IndexLink;
 import io.ashlar.chunkstore.journal.DiskFile;
 import io.ashlar.chunkstore.journal.SplitFile;
 import io.ashlar.chunkstore.rocks.space.ReserveFile;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.common.files.DurableFile;
 import io.ashlar.common.files.PrivateDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -73,14 +73,14 @@ public final class IndexMove {
             try (DiskFile journal = DiskFile.create(target.resolve(DeviceDirectory.JOURNAL))) {
                 SplitFile.copyJournal(blocks, journal, tag);
             }
-            Directories.fsync(target);
-            Directories.fsync(target.resolveSibling(""));
+            DurableFile.fsyncDirectory(target);
+            DurableFile.fsyncDirectory(target.resolveSibling(""));
         } catch (IOException | WireFormatException e) {
             deleteTree(target);
             throw e;
         }
         Files.createSymbolicLink(link, target);
-        Directories.fsync(device);
+        DurableFile.fsyncDirectory(device);
         deleteFormerIndex(device);
     }
 
@@ -98,9 +98,9 @@ public final class IndexMove {
             deleteTree(device.resolve(DeviceDirectory.DATABASE));
             throw e;
         }
-        Directories.fsync(device);
+        DurableFile.fsyncDirectory(device);
         Files.delete(link);
-        Directories.fsync(device);
+        DurableFile.fsyncDirectory(device);
         deleteTree(source);
     }
 
@@ -115,7 +115,7 @@ public final class IndexMove {
                 }
             }
         }
-        Directories.fsync(copy);
+        DurableFile.fsyncDirectory(copy);
     }
 
     private static void deleteTree(Path root) throws IOException {

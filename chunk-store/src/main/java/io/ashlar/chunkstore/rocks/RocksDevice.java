@@ -4,7 +4,6 @@ import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.DeviceException;
-import io.ashlar.chunkstore.Directories;
 import io.ashlar.chunkstore.GroupContents;
 import io.ashlar.chunkstore.IndexLink;
 import io.ashlar.chunkstore.IndexSpace;
@@ -66,6 +65,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.common.files.DurableFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -464,7 +464,7 @@ public final class RocksDevice implements ChunkDevice {
             }
         }
         Files.deleteIfExists(directory.resolve(DeviceDirectory.PAGES));
-        Directories.fsync(directory);
+        DurableFile.fsyncDirectory(directory);
     }
 
     private static RocksDevice openStore(

@@ -1,6 +1,5 @@
 package io.ashlar.common.data;
 
-import java.util.function.ToIntFunction;
 import io.ashlar.common.Check;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /**
  * Primitives of Ashlar's binary formats. Every read validates a declared length against the
@@ -116,10 +116,16 @@ public final class Wire {
         return Payload.of(bytes);
     }
 
-/** Reads one byte, and returns the constant that has it as its code. */
-public static <E extends Enum<E>> E readCode(ByteBuf in, E[] constants, ToIntFunction<E> codeOf) {
-int code = readByte(in);
-for (E constant : constants) { if (codeOf.applyAsInt(constant) == code) { return constant; } }
-throw new WireFormatException(constants[0].getDeclaringClass().getSimpleName() + " " + code);
-}
+    /** Reads one byte, and returns the constant that has it as its code. */
+    public static <E extends Enum<E>> E readCode(
+            ByteBuf in, E[] constants, ToIntFunction<E> codeOf) {
+        int code = readByte(in);
+        for (E constant : constants) {
+            if (codeOf.applyAsInt(constant) == code) {
+                return constant;
+            }
+        }
+        throw new WireFormatException(
+                constants[0].getDeclaringClass().getSimpleName() + " " + code);
+    }
 }

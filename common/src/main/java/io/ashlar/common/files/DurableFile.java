@@ -80,6 +80,11 @@ public final class DurableFile {
         } finally {
             Files.deleteIfExists(draft);
         }
+        fsyncDirectory(directory);
+    }
+
+    /** Makes the directory's entries durable. */
+    public static void fsyncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

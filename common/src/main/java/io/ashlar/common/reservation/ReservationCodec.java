@@ -78,7 +78,12 @@ public final class ReservationCodec {
                 i > 0;
                 i--) {
             Nexus nexus = readNexus(in);
-            if (notices.put(nexus, new Notice(Wire.readLong(in), Wire.readCode(in, Notice.Kind.values(), Notice.Kind::code))) != null) {
+            if (notices.put(
+                            nexus,
+                            new Notice(
+                                    Wire.readLong(in),
+                                    Wire.readCode(in, Notice.Kind.values(), Notice.Kind::code)))
+                    != null) {
                 throw new WireFormatException(nexus + " is there twice");
             }
         }

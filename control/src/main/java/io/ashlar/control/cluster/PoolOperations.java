@@ -77,7 +77,8 @@ public record PoolOperations(
                 request.compression() == null
                         ? Compression.NONE
                         : compression(request.compression());
-        Pool planned = new Pool(0, name, groups, replicas, inSyncMin, compression).withLayout(layout);
+        Pool planned =
+                new Pool(0, name, groups, replicas, inSyncMin, compression).withLayout(layout);
         String problem = LayoutRules.problem(state, planned);
         if (problem != null) {
             throw ControlException.invalid("pool " + name + " " + problem);

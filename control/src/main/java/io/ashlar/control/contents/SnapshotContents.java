@@ -241,10 +241,8 @@ public record SnapshotContents(
 
     private Schemas.SpacePart space(ControlState state, Found found, long offset, Query question) {
         Page page = scan(state, found, Lookup.offset(offset, found.bytes()), question);
-        long blocks = 0;
-        for (ChunkChanges chunk : page.chunks().values()) {
-            blocks += chunk.data().cardinality();
-        }
+        long blocks =
+                page.chunks().values().stream().mapToLong(it -> it.data().cardinality()).sum();
         return new Schemas.SpacePart(
                 blocks * Sizes.BLOCK_BYTES, page.end() < found.bytes() ? page.end() : null);
     }

@@ -246,7 +246,8 @@ class HealthCodesTest extends ApiFixture {
                 // The disk is unmounted, and mounted again.
                 NodeRecord node = metadata.state().nodes().get(new NodeId(2));
                 metadata.apply(
-                        new ClusterCommand.RegisterNode(node.withDeviceBytes(new LinkedHashMap<>())));
+                        new ClusterCommand.RegisterNode(
+                                node.withDeviceBytes(new LinkedHashMap<>())));
                 placeFragmentsOn(3);
                 metadata.apply(new ClusterCommand.RegisterNode(node));
                 placeFragmentsOn(3);

@@ -2,6 +2,7 @@ package io.ashlar.metadata.cluster;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** How replicas store the blocks of a pool that are written from now on (ADR 21). */
 public enum Compression {
@@ -14,11 +15,6 @@ public enum Compression {
     }
 
     public static Optional<Compression> named(String text) {
-        for (Compression known : values()) {
-            if (known.text().equals(text)) {
-                return Optional.of(known);
-            }
-        }
-        return Optional.empty();
+        return Stream.of(values()).filter(known -> known.text().equals(text)).findFirst();
     }
 }

@@ -70,5 +70,4 @@ public record Pool(
     public Pool withReplicas(int count, int min, int minWanted) {
         return with().replicas(count).inSyncMin(min).inSyncMinWanted(minWanted).build();
     }
-
 }

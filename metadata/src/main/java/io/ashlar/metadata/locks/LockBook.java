@@ -113,5 +113,4 @@ public record LockBook(
                         ? SortedMaps.without(snapshots, volume)
                         : SortedMaps.with(snapshots, volume, locks));
     }
-
 }

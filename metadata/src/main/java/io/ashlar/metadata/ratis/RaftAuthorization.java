@@ -22,14 +22,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * vote and append under its own id. A removed node may still ask who the members are, which is how
  * it learns of its removal. Any node may ask for the generation.
  */
-final class RaftAuthorization implements ServerInterceptor {
-    private final Membership membership;
-    private final Consumer<String> onRefusal;
-
-    RaftAuthorization(Membership membership, Consumer<String> onRefusal) {
-        this.membership = membership;
-        this.onRefusal = onRefusal;
-    }
+record RaftAuthorization(Membership membership, Consumer<String> onRefusal)
+        implements ServerInterceptor {
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(

@@ -70,7 +70,8 @@ record RecoveredVolume(VolumeRecord volume, Set<Hold> holds) {
         long highest =
                 chunks.values().stream().mapToLong(each -> each.layers().last()).max().orElse(0);
         return new RecoveredVolume(
-                volume.withLayers(at(layers, Math.max(highest, layers.newest()) + LAYER_GAP)), holds);
+                volume.withLayers(at(layers, Math.max(highest, layers.newest()) + LAYER_GAP)),
+                holds);
     }
 
     /**

@@ -362,7 +362,8 @@ public final class RecoveryPlan {
                             state.withVolume(
                                     volume.withTraits(
                                             volume.traits()
-                                                    .withTrashed(Optional.of(trashed.withLeft(left)))));
+                                                    .withTrashed(
+                                                            Optional.of(trashed.withLeft(left)))));
                 });
     }
 

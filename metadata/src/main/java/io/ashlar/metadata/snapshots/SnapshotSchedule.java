@@ -129,5 +129,4 @@ public record SnapshotSchedule(
         left.remove(volume);
         return withVolumes(Collections.unmodifiableSortedSet(left));
     }
-
 }

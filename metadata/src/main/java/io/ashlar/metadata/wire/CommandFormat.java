@@ -43,7 +43,8 @@ final class CommandFormat {
                 message.getSetLockingScheduleBuilder()
                         .setChange(
                                 NestedCommands.write(
-                                        new SnapshotCommand.SetSchedule(schedule.withLockSeconds(0))))
+                                        new SnapshotCommand.SetSchedule(
+                                                schedule.withLockSeconds(0))))
                         .setSeconds(schedule.lockSeconds());
                 yield message.build();
             }
@@ -65,7 +66,8 @@ final class CommandFormat {
         if (message.hasSetLockingSchedule()) {
             Proto.WithLock lock = message.getSetLockingSchedule();
             var change = NestedCommands.read(lock.getChange(), SnapshotCommand.SetSchedule.class);
-            return new SnapshotCommand.SetSchedule(change.schedule().locking(lock.getSeconds()));
+            return new SnapshotCommand.SetSchedule(
+                    change.schedule().withLockSeconds(lock.getSeconds()));
         }
         return ProtoMapper.readCommand(message);
     }

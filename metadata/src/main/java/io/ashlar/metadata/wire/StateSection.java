@@ -107,7 +107,9 @@ record StateSection(
                 .locks(locks)
                 .schedules(
                         Patches.applied(
-                                fixed.schedules(), scheduleLocks, SnapshotSchedule::withLockSeconds))
+                                fixed.schedules(),
+                                scheduleLocks,
+                                SnapshotSchedule::withLockSeconds))
                 .history(history)
                 .build();
     }

@@ -130,7 +130,8 @@ class BackupMembershipTest {
     private VolumeId gold(String name) {
         return new VolumeId(
                 cluster.applied(
-                        cluster.volume(name, -1).withLabels(new TreeMap<>(Map.of("tier", "gold")))));
+                        cluster.volume(name, -1)
+                                .withLabels(new TreeMap<>(Map.of("tier", "gold")))));
     }
 
     @Test

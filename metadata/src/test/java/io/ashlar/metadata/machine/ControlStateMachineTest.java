@@ -201,7 +201,8 @@ class ControlStateMachineTest {
         Pool before = cluster.state().pools().get(2);
         assertThat(before.compression()).isEqualTo(Compression.NONE);
         cluster.applied(new ClusterCommand.CompressPool(2, Compression.LZ4));
-        assertThat(cluster.state().pools().get(2)).isEqualTo(before.withCompression(Compression.LZ4));
+        assertThat(cluster.state().pools().get(2))
+                .isEqualTo(before.withCompression(Compression.LZ4));
         cluster.rejected(NOT_FOUND, new ClusterCommand.CompressPool(3, Compression.LZ4));
     }
 

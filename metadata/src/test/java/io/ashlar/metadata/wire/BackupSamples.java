@@ -103,7 +103,11 @@ public final class BackupSamples {
                         new BackupRepository.Options(true, true, true, 86_400, 5));
         return List.of(
                 new BackupCommand.SetBackupPolicy(
-                        "gold", policy.volumes(), policy.settings().withSelection(selection), SERIES, 1000),
+                        "gold",
+                        policy.volumes(),
+                        policy.settings().withSelection(selection),
+                        SERIES,
+                        1000),
                 new BackupCommand.SetBackupStatus(
                         "gold", index, status(index).status().with(next -> next.ledger(ledger))),
                 new BackupCommand.SetBackupRepository(repository, Optional.empty()));

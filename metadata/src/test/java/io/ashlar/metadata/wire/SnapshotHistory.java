@@ -428,7 +428,8 @@ final class SnapshotHistory {
     }
 
     private static Snapshot withReplicated(Snapshot snapshot) {
-        return after(snapshot, volume(snapshot, "replicated").withDurability(Durability.REPLICATED));
+        return after(
+                snapshot, volume(snapshot, "replicated").withDurability(Durability.REPLICATED));
     }
 
     private static Snapshot withCompression(Snapshot snapshot) {
@@ -649,7 +650,9 @@ final class SnapshotHistory {
         var event = new ClusterEvent("NODE_DOWN", "node/2", true, "it is down", 5, 6);
         state =
                 state.withAdministration(
-                        state.administration().withVoters(3).withEventLog(new EventLog(List.of(event))));
+                        state.administration()
+                                .withVoters(3)
+                                .withEventLog(new EventLog(List.of(event))));
         state = withSplitPool(state);
         state = withVolumeExtras(state);
         state = withModesAndProjects(state);

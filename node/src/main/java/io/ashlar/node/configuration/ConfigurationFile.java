@@ -2,6 +2,7 @@ package io.ashlar.node.configuration;
 
 import io.ashlar.chunkstore.QueuePolicy;
 import io.ashlar.common.ByteSize;
+import io.ashlar.common.Check;
 import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.files.SavedText;
@@ -274,10 +275,8 @@ public final class ConfigurationFile {
         Function<String, Long> parse =
                 text -> {
                     long bytes = ByteSize.parse(text);
-                    if (bytes < min) {
-                        throw new IllegalArgumentException(
-                                "'" + text + "' is less than " + ByteSize.format(min));
-                    }
+                    Check.argument(
+                            bytes >= min, "'%s' is less than %s", text, ByteSize.format(min));
                     return bytes;
                 };
         return section.text(key, "a size such as 1GiB", parse, absent);
@@ -305,19 +304,15 @@ public final class ConfigurationFile {
     }
 
     private static String level(String text) {
-        if (!LEVELS.contains(text)) {
-            throw new IllegalArgumentException(
-                    "'" + text + "' is not one of error, warn, info, debug, trace");
-        }
+        Check.argument(
+                LEVELS.contains(text), "'%s' is not one of error, warn, info, debug, trace", text);
         return text;
     }
 
     /** Resolves relative paths against the configuration file's directory. */
     private static Function<String, Path> path(Path file) {
         return text -> {
-            if (text.isBlank()) {
-                throw new IllegalArgumentException("is empty");
-            }
+            Check.argument(!text.isBlank(), "is empty");
             return file.toAbsolutePath().resolveSibling(FileNames.parse(text)).normalize();
         };
     }

@@ -1,5 +1,6 @@
 package io.ashlar.node.configuration;
 
+import io.ashlar.common.Check;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 
@@ -14,9 +15,7 @@ public final class FileNames {
      * @throws IllegalArgumentException with a remedy, if this process cannot represent the name
      */
     public static Path parse(String name) {
-        if (name.indexOf('\0') >= 0) {
-            throw new IllegalArgumentException("'" + name.replace('\0', '?') + "' is not a path");
-        }
+        Check.argument(name.indexOf('\0') < 0, "'%s' is not a path", name.replace('\0', '?'));
         try {
             if (name.indexOf(UNREADABLE) < 0) {
                 return Path.of(name);

@@ -1,5 +1,6 @@
 package io.ashlar.node.configuration;
 
+import io.ashlar.common.Check;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.model.Names;
 import java.nio.file.Path;
@@ -97,10 +98,7 @@ public record NodeLayout(
     }
 
     private static String site(String text) {
-        if (!Names.isName(text)) {
-            throw new IllegalArgumentException(
-                    "'" + text + "' is not a valid name (" + Names.NAME_RULE + ")");
-        }
+        Check.argument(Names.isName(text), "'%s' is not a valid name (%s)", text, Names.NAME_RULE);
         return text;
     }
 

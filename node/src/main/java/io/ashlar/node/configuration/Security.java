@@ -1,5 +1,6 @@
 package io.ashlar.node.configuration;
 
+import io.ashlar.common.Check;
 import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.NodeCredentials;
 import java.nio.file.Path;
@@ -64,9 +65,7 @@ public sealed interface Security {
 
         private static Duration lifetime(String text) {
             Matcher time = TIME.matcher(text);
-            if (!time.matches()) {
-                throw new IllegalArgumentException("'" + text + "' is not a time");
-            }
+            Check.argument(time.matches(), "'%s' is not a time", text);
             String prefix = time.group(2).equals("d") ? "P" : "PT";
             Duration lifetime = Duration.parse(prefix + time.group(1) + time.group(2));
             if (lifetime.compareTo(LIFETIME_MIN) < 0 || lifetime.compareTo(LIFETIME_MAX) > 0) {

@@ -53,10 +53,7 @@ public final class UsageRecorder {
     }
 
     private void sample() {
-        long used = 0;
-        for (ChunkDevice device : devices.get()) {
-            used += device.space().usedBytes();
-        }
+        long used = devices.get().stream().mapToLong(device -> device.space().usedBytes()).sum();
         UsageSamples next = samples.with(new Sample(wallMillis.getAsLong(), used));
         if (next != samples) {
             samples = next;

@@ -8,11 +8,9 @@ import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.state.StateExport;
 import io.ashlar.node.configuration.NodeConfiguration;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -76,9 +74,7 @@ final class ExportDirectory {
         for (Stored stored : newestFirst()) {
             Files.delete(stored.file);
         }
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        DurableFile.fsyncDirectory(directory);
     }
 
     /** Also removes what a crash has left of unfinished writes. */

@@ -2,14 +2,13 @@ package io.ashlar.node.recovery;
 
 import io.ashlar.common.Reason;
 import io.ashlar.common.WallClock;
+import io.ashlar.common.files.DurableFile;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.exit.OperatorException;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 
 /** The entries of a node's metadata directory that a rejoin or a recovery changes. */
 public record MetadataFiles(Path directory) {
@@ -44,9 +43,7 @@ public record MetadataFiles(Path directory) {
     /** Also fsyncs the directory, and with it earlier renames. */
     void delete(Path file) throws IOException {
         Files.deleteIfExists(file);
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        DurableFile.fsyncDirectory(directory);
     }
 
     OperatorException failure(IOException e) {

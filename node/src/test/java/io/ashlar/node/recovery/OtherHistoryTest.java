@@ -167,7 +167,10 @@ final class OtherHistoryTest {
     void aRecoverySaysThatItPrefersAKeptReplica() throws IOException {
         ControlState state = metadata.state();
         PgConfig group = state.placementGroups().firstEntry().getValue();
-        export(0, state.withGroup(group.withRestarts(RestartPoints.NONE.with(group.epoch() + 1, 0, true))));
+        export(
+                0,
+                state.withGroup(
+                        group.withRestarts(RestartPoints.NONE.with(group.epoch() + 1, 0, true))));
         var range = new BlockRange(state.volumes().firstEntry().getValue().chunk(0), 0, 1);
         var entry = new LogEntry(group.epoch(), 1, LogEntry.Kind.WRITE, range);
         Blocks data = Blocks.checksummed(Payload.of(new byte[Sizes.BLOCK_BYTES]));

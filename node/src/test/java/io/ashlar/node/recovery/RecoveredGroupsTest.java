@@ -71,7 +71,9 @@ final class RecoveredGroupsTest {
             VolumeId db = create(node, "db");
             metadata.apply(new VolumeCommand.DeleteVolume(deleted, 1));
             ControlState saved = metadata.state();
-            saved = saved.withVolume(saved.volumes().get(db).withLayers(VolumeLayers.FIRST.opened()));
+            saved =
+                    saved.withVolume(
+                            saved.volumes().get(db).withLayers(VolumeLayers.FIRST.opened()));
             append(device, OneNode.GROUP, new ChunkId(deleted, 1, 0));
             append(device, OneNode.GROUP, new ChunkId(db, 1, 0));
             append(device, OneNode.GROUP, new ChunkId(db, 2, 0));

@@ -74,7 +74,8 @@ class DiskMonitorTest {
                 sizes.put(id(node, i), 100 * GIB);
             }
             metadata.replaceState(
-                    metadata.state().withNode(Fixtures.node(node.value(), 1).withDeviceBytes(sizes)));
+                    metadata.state()
+                            .withNode(Fixtures.node(node.value(), 1).withDeviceBytes(sizes)));
         }
         for (int i = 0; i < 4; i++) {
             devices.add(

@@ -182,7 +182,8 @@ final class SeveralLoopsTest {
             NodeRecord record = Fixtures.node(id, self.incarnation());
             metadata.apply(
                     new ClusterCommand.RegisterNode(
-                            record.withDeviceBytes(new LinkedHashMap<>(Map.of(deviceId, 1L << 40)))));
+                            record.withDeviceBytes(
+                                    new LinkedHashMap<>(Map.of(deviceId, 1L << 40)))));
             loops = Shards.create(LOOPS, "loops-" + id, bugs::add);
             others = Shards.create(1, "liveness-" + id, bugs::add);
             transport =

@@ -17,16 +17,8 @@ import java.util.function.Consumer;
  * is deleted and it is marked as {@link Layout.State#ERASING} in one write, and then its chunks are
  * erased one by one, also after a restart. The last group of a home drops that as a whole.
  */
-final class ReplicaDeletion {
+record ReplicaDeletion(ChunkDevice device, Layouts layouts) {
     private static final int CHUNKS_PER_PAGE = 16;
-
-    private final ChunkDevice device;
-    private final Layouts layouts;
-
-    ReplicaDeletion(ChunkDevice device, Layouts layouts) {
-        this.device = device;
-        this.layouts = layouts;
-    }
 
     /** Requires the monitor of the layouts. */
     void start(PgId pg, Executor executor, Consumer<WriteResult> done) {

@@ -10,24 +10,12 @@ import java.util.function.Consumer;
 /**
  * Opens a group on one device, after splitting its replicas on the node's other devices too. Those
  * are stale for the group, but a child's configuration may name their device.
+ *
+ * @param executor runs the steps, which may block, and the callbacks
+ * @param onChild receives each child that a device now stores
  */
-public final class SplitAll {
-    private final PgId pg;
-    private final Striping striping;
-    private final Executor executor;
-    private final BiConsumer<PgId, SplitDevice> onChild;
-
-    /**
-     * @param executor runs the steps, which may block, and the callbacks
-     * @param onChild receives each child that a device now stores
-     */
-    public SplitAll(
-            PgId pg, Striping striping, Executor executor, BiConsumer<PgId, SplitDevice> onChild) {
-        this.pg = pg;
-        this.striping = striping;
-        this.executor = executor;
-        this.onChild = onChild;
-    }
+public record SplitAll(
+        PgId pg, Striping striping, Executor executor, BiConsumer<PgId, SplitDevice> onChild) {
 
     /** See {@link SplitDevice#open}. */
     public void open(SplitDevice chosen, List<SplitDevice> devices, Consumer<Boolean> done) {

@@ -10,17 +10,10 @@ import io.netty.util.UncheckedBooleanSupplier;
  * avoids a copy, or else one sized adaptively.
  */
 @SuppressWarnings("deprecation") // Handle, which the interface still requires
-final class ReadBuffers implements RecvByteBufAllocator {
+record ReadBuffers(FrameDecoder connection, RecvByteBufAllocator others)
+        implements RecvByteBufAllocator {
     /** A smaller remainder is read together with the following frames. */
     private static final int FRAME_REST_MIN = 16 * 1024;
-
-    private final FrameDecoder connection;
-    private final RecvByteBufAllocator others;
-
-    ReadBuffers(FrameDecoder connection, RecvByteBufAllocator others) {
-        this.connection = connection;
-        this.others = others;
-    }
 
     @Override
     public Handle newHandle() {

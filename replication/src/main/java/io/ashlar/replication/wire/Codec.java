@@ -164,7 +164,9 @@ public final class Codec {
         out.writeByte(status.ordinal());
     }
 
-static FragmentMessage.Status readStatus(ByteBuf in) { return Wire.readCode(in, FragmentMessage.Status.values(), Enum::ordinal); }
+    static FragmentMessage.Status readStatus(ByteBuf in) {
+        return Wire.readCode(in, FragmentMessage.Status.values(), Enum::ordinal);
+    }
 
     public static void writeRanges(ByteBuf out, List<BlockRange> ranges) {
         out.writeInt(ranges.size());
@@ -174,12 +176,7 @@ static FragmentMessage.Status readStatus(ByteBuf in) { return Wire.readCode(in, 
     }
 
     public static List<BlockRange> readRanges(ByteBuf in) {
-        int count = Wire.readCount(in, ENTRIES_MAX, RANGE_BYTES);
-        List<BlockRange> ranges = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            ranges.add(readRange(in));
-        }
-        return ranges;
+        return Wire.readList(in, ENTRIES_MAX, () -> readRange(in));
     }
 
     public static void writeEntry(ByteBuf out, LogEntry entry) {
@@ -240,12 +237,7 @@ static FragmentMessage.Status readStatus(ByteBuf in) { return Wire.readCode(in, 
     }
 
     public static List<LogEntry> readEntries(ByteBuf in) {
-        int count = Wire.readCount(in, ENTRIES_MAX, ENTRY_BYTES);
-        List<LogEntry> entries = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            entries.add(readEntry(in));
-        }
-        return entries;
+        return Wire.readList(in, ENTRIES_MAX, () -> readEntry(in));
     }
 
     public static void writeBlocks(ByteBuf out, Blocks blocks) {

@@ -103,8 +103,6 @@ public sealed interface ForwardMessage extends GroupMessage {
     }
 
     /** The member no longer has the request that an entry referred to. */
-    @Encoded(Codec.class)
-    record DataMissing(PgId pg, long primaryEpoch) implements ForwardMessage, DataMissingCodec {
-        static final int TYPE = 0x0115;
-    }
+    @Encoded(type = 0x0115, values = Codec.class)
+    record DataMissing(PgId pg, long primaryEpoch) implements ForwardMessage, DataMissingCodec {}
 }

@@ -44,10 +44,9 @@ public sealed interface FragmentMessage extends PeerMessage {
     }
 
     /** Stores a whole fragment. It is answered when the fragment is durable and was read back. */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0601, values = Codec.class)
     record Put(long id, DeviceId device, @As("Home") PgId home, ChunkId fragment, Blocks blocks)
             implements FragmentMessage, PutCodec {
-        static final int TYPE = 0x0601;
 
         @Override
         public int selfCheckedBytes() {
@@ -61,10 +60,9 @@ public sealed interface FragmentMessage extends PeerMessage {
      * @param isReplacement whether it may use the device's headroom, because the same change of the
      *     map frees at least as much there
      */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0606, values = Codec.class)
     record Store(Blocks description, boolean isReplacement, Put put)
             implements FragmentMessage, StoreCodec {
-        static final int TYPE = 0x0606;
 
         @Override
         public int wireVersion() {
@@ -80,10 +78,9 @@ public sealed interface FragmentMessage extends PeerMessage {
     /**
      * Asks which fragments of a chunk a device has. The reply's blocks are a {@link FragmentList}.
      */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0607, values = Codec.class)
     record Find(long id, DeviceId device, @As("Home") PgId home, ChunkId chunk)
             implements FragmentMessage, FindCodec {
-        static final int TYPE = 0x0607;
 
         @Override
         public int wireVersion() {
@@ -92,7 +89,7 @@ public sealed interface FragmentMessage extends PeerMessage {
     }
 
     /** Reads blocks of a fragment, or only verifies them and returns their digest. */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0602, values = Codec.class)
     record Get(
             long id,
             DeviceId device,
@@ -100,7 +97,6 @@ public sealed interface FragmentMessage extends PeerMessage {
             @As("FragmentRange") BlockRange range,
             boolean isOnlyDigest)
             implements FragmentMessage, GetCodec {
-        static final int TYPE = 0x0602;
 
         @Override
         public int wireVersion() {
@@ -109,30 +105,25 @@ public sealed interface FragmentMessage extends PeerMessage {
     }
 
     /** Deletes fragments that no stripe map will name again. It has no reply. */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0603, values = Codec.class)
     record Delete(
             DeviceId device, @As("Home") PgId home, @Max(FRAGMENTS_MAX) List<ChunkId> fragments)
-            implements FragmentMessage, DeleteCodec {
-        static final int TYPE = 0x0603;
-    }
+            implements FragmentMessage, DeleteCodec {}
 
     /**
      * Lists stored fragments to their group's primary, which deletes those that it does not need.
      */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0604, values = Codec.class)
     record Offer(long id, DeviceId device, PgId pg, @Max(FRAGMENTS_MAX) List<ChunkId> fragments)
-            implements FragmentMessage, OfferCodec {
-        static final int TYPE = 0x0604;
-    }
+            implements FragmentMessage, OfferCodec {}
 
     /**
      * @param incarnation of the process that sent the request
      * @param digest of the blocks; for an {@link Offer}, the number of fragments that are deleted
      */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0605, values = Codec.class)
     record Reply(long incarnation, long id, Status status, int digest, Blocks blocks)
             implements FragmentMessage, ReplyCodec {
-        static final int TYPE = 0x0605;
 
         /** A reply without blocks. */
         public static Reply of(long incarnation, long id, Status status, int digest) {

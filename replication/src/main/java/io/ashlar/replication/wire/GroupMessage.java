@@ -139,12 +139,10 @@ public sealed interface GroupMessage extends PeerMessage
      *     messages were lost
      * @param failed the member cannot store any more, and must be removed
      */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0102, values = Codec.class)
     record PrepareAck(
             PgId pg, long epoch, long primaryEpoch, long durable, long next, boolean failed)
-            implements GroupMessage, PrepareAckCodec {
-        static final int TYPE = 0x0102;
-    }
+            implements GroupMessage, PrepareAckCodec {}
 
     /**
      * Requests a member's promise for the epoch, and its entries above {@code committed}.
@@ -152,20 +150,16 @@ public sealed interface GroupMessage extends PeerMessage
      * @param incarnation the member's process. Another process on the same node ignores the
      *     request, since its log may have a gap
      */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0103, values = Codec.class)
     record ReconcileRequest(
             PgId pg, long epoch, long primaryEpoch, long incarnation, long committed)
-            implements GroupMessage, ReconcileRequestCodec {
-        static final int TYPE = 0x0103;
-    }
+            implements GroupMessage, ReconcileRequestCodec {}
 
     /** A member's promise, with its entries above the requested commit point. */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0104, values = Codec.class)
     record ReconcileReply(
             PgId pg, long epoch, long primaryEpoch, long lastSequence, List<LogEntry> entries)
-            implements GroupMessage, ReconcileReplyCodec {
-        static final int TYPE = 0x0104;
-    }
+            implements GroupMessage, ReconcileReplyCodec {}
 
     /**
      * A non-member's request to become a learner, describing its replica.
@@ -178,7 +172,7 @@ public sealed interface GroupMessage extends PeerMessage
      * @param allDirty whether any block may be out of date
      * @param dirty further ranges that may be out of date
      */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0105, values = Codec.class)
     record Join(
             PgId pg,
             long joinId,
@@ -190,9 +184,7 @@ public sealed interface GroupMessage extends PeerMessage
             long trusted,
             boolean allDirty,
             List<BlockRange> dirty)
-            implements GroupMessage, JoinCodec {
-        static final int TYPE = 0x0105;
-    }
+            implements GroupMessage, JoinCodec {}
 
     /**
      * Starts a catch-up. From here on, the learner receives every entry as well as copies.
@@ -207,7 +199,7 @@ public sealed interface GroupMessage extends PeerMessage
      * @param device the device that the Join described. A process that has since moved the replica
      *     must ignore the message
      */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0106, values = Codec.class)
     record LearnStart(
             PgId pg,
             DeviceId device,
@@ -220,19 +212,16 @@ public sealed interface GroupMessage extends PeerMessage
             long match,
             long nextSequence,
             List<BlockRange> dirty)
-            implements GroupMessage, LearnStartCodec {
-        static final int TYPE = 0x0106;
-    }
+            implements GroupMessage, LearnStartCodec {}
 
     /** Digests of a part of the learner's chunks. */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0107, values = Codec.class)
     record Inventory(
             PgId pg,
             long learnId,
             boolean last,
             @Max(Inventory.CHUNKS_MAX) List<ChunkDigest> chunks)
             implements GroupMessage, InventoryCodec {
-        static final int TYPE = 0x0107;
 
         /** Maximum chunks per message. */
         public static final int CHUNKS_MAX = 4_096;
@@ -246,7 +235,7 @@ public sealed interface GroupMessage extends PeerMessage
      * @param blocks empty if no member has them intact, in which case the learner marks them as
      *     lost. Zero blocks are not transmitted
      */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0108, values = Codec.class)
     record Copy(
             PgId pg,
             long epoch,
@@ -255,7 +244,6 @@ public sealed interface GroupMessage extends PeerMessage
             BlockRange range,
             @As("Sparse") Blocks blocks)
             implements GroupMessage, CopyCodec {
-        static final int TYPE = 0x0108;
 
         public boolean isLost() {
             return blocks.count() == 0;
@@ -272,13 +260,11 @@ public sealed interface GroupMessage extends PeerMessage
     }
 
     /** Confirms that a copy is durable on the learner. Copies are acknowledged in order. */
-    @Encoded(Codec.class)
-    record CopyAck(PgId pg, long learnId, int bytes) implements GroupMessage, CopyAckCodec {
-        static final int TYPE = 0x0109;
-    }
+    @Encoded(type = 0x0109, values = Codec.class)
+    record CopyAck(PgId pg, long learnId, int bytes) implements GroupMessage, CopyAckCodec {}
 
     /** Ends the copy phase. The learner adopts this log. */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x010A, values = Codec.class)
     record LearnDone(
             PgId pg,
             long epoch,
@@ -286,40 +272,31 @@ public sealed interface GroupMessage extends PeerMessage
             long learnId,
             long committed,
             List<LogEntry> entries)
-            implements GroupMessage, LearnDoneCodec {
-        static final int TYPE = 0x010A;
-    }
+            implements GroupMessage, LearnDoneCodec {}
 
     /** Confirms that the learner has durably caught up. */
-    @Encoded(Codec.class)
-    record LearnDoneAck(PgId pg, long learnId) implements GroupMessage, LearnDoneAckCodec {
-        static final int TYPE = 0x010B;
-    }
+    @Encoded(type = 0x010B, values = Codec.class)
+    record LearnDoneAck(PgId pg, long learnId) implements GroupMessage, LearnDoneAckCodec {}
 
     /**
      * The primary's keepalive during a catch-up. The learner replies with an empty {@link CopyAck}.
      */
-    @Encoded(Codec.class)
-    record LearnWait(PgId pg, long learnId) implements GroupMessage, LearnWaitCodec {
-        static final int TYPE = 0x010F;
-    }
+    @Encoded(type = 0x010F, values = Codec.class)
+    record LearnWait(PgId pg, long learnId) implements GroupMessage, LearnWaitCodec {}
 
     /** Announces the commit point, when there is no entry to carry it. */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x010C, values = Codec.class)
     record CommitNote(PgId pg, long epoch, long primaryEpoch, long committed)
-            implements GroupMessage, CommitNoteCodec {
-        static final int TYPE = 0x010C;
-    }
+            implements GroupMessage, CommitNoteCodec {}
 
     /**
      * Reports that the sender's blocks are corrupt. From a primary, it requests a member's copy.
      * From a secondary, with {@code fetchId} 0, it requests that the primary rewrite them. An older
      * primary sends a {@link FetchReply} instead, which the secondary ignores.
      */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x010D, values = Codec.class)
     record Fetch(PgId pg, long epoch, long fetchId, BlockRange range)
             implements GroupMessage, FetchCodec {
-        static final int TYPE = 0x010D;
 
         /** Primaries number their fetches from 1. */
         private static final long REPAIR_ID = 0;
@@ -334,20 +311,16 @@ public sealed interface GroupMessage extends PeerMessage
     }
 
     /** The member's blocks, or none if they are corrupt too. */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x010E, values = Codec.class)
     record FetchReply(PgId pg, long epoch, long fetchId, Blocks blocks)
-            implements GroupMessage, FetchReplyCodec {
-        static final int TYPE = 0x010E;
-    }
+            implements GroupMessage, FetchReplyCodec {}
 
     /**
      * The primary has permanently ended its term, and serves and acknowledges nothing more. Any
      * secondary may take over immediately, without a grace period.
      */
-    @Encoded(Codec.class)
-    record Resign(PgId pg, long epoch) implements GroupMessage, ResignCodec {
-        static final int TYPE = 0x0118;
-    }
+    @Encoded(type = 0x0118, values = Codec.class)
+    record Resign(PgId pg, long epoch) implements GroupMessage, ResignCodec {}
 
     /**
      * A secondary's request for a read lease.
@@ -356,11 +329,9 @@ public sealed interface GroupMessage extends PeerMessage
      * @param sentNanos its clock; the lease starts at this time
      * @param viewIndex the log index of its view
      */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0110, values = Codec.class)
     record ReadLeaseRequest(PgId pg, long primaryEpoch, long sentNanos, long viewIndex)
-            implements GroupMessage, ReadLeaseRequestCodec {
-        static final int TYPE = 0x0110;
-    }
+            implements GroupMessage, ReadLeaseRequestCodec {}
 
     /**
      * Grants a read lease.
@@ -368,17 +339,14 @@ public sealed interface GroupMessage extends PeerMessage
      * @param incarnation the requesting process; the grant is not valid for its successor
      * @param sentNanos echoed from the request
      */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0111, values = Codec.class)
     record ReadLeaseGrant(PgId pg, long primaryEpoch, long incarnation, long sentNanos)
-            implements GroupMessage, ReadLeaseGrantCodec {
-        static final int TYPE = 0x0111;
-    }
+            implements GroupMessage, ReadLeaseGrantCodec {}
 
     /** Grants a read lease of the fast timers' duration. */
-    @Encoded(value = Codec.class, since = 4)
+    @Encoded(type = 0x0119, values = Codec.class, since = 4)
     record ShortReadLeaseGrant(ReadLeaseGrant grant)
             implements GroupMessage, ShortReadLeaseGrantCodec {
-        static final int TYPE = 0x0119;
 
         @Override
         public PgId pg() {
@@ -387,18 +355,14 @@ public sealed interface GroupMessage extends PeerMessage
     }
 
     /** Recalls a read lease. The secondary must acknowledge. */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0112, values = Codec.class)
     record Recall(PgId pg, long primaryEpoch, long incarnation, long recallId)
-            implements GroupMessage, RecallCodec {
-        static final int TYPE = 0x0112;
-    }
+            implements GroupMessage, RecallCodec {}
 
     /** Confirms that the secondary has dropped its read lease. */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0113, values = Codec.class)
     record Returned(PgId pg, long primaryEpoch, long recallId)
-            implements GroupMessage, ReturnedCodec {
-        static final int TYPE = 0x0113;
-    }
+            implements GroupMessage, ReturnedCodec {}
 
     static GroupMessage decode(int type, ByteBuf in) {
         return switch (type) {

@@ -24,9 +24,8 @@ public sealed interface LatencyMessage extends PeerMessage {
     int ELEMENTS_MAX = 16 * Limits.NODES_MAX;
 
     /** Requests a reply from one of the receiver's event loops. On the data lane. */
-    @Encoded(value = Codec.class, since = FORMAT)
+    @Encoded(type = 0x0211, values = Codec.class, since = FORMAT)
     record Probe(long sentNanos) implements LatencyMessage, ProbeCodec {
-        static final int TYPE = 0x0211;
 
         @Override
         public Flow flow() {
@@ -39,9 +38,8 @@ public sealed interface LatencyMessage extends PeerMessage {
      *
      * @param incarnation the probe's sender, whose clock {@code sentNanos} is from
      */
-    @Encoded(value = Codec.class, since = FORMAT)
+    @Encoded(type = 0x0212, values = Codec.class, since = FORMAT)
     record ProbeReply(long incarnation, long sentNanos) implements LatencyMessage, ProbeReplyCodec {
-        static final int TYPE = 0x0212;
 
         @Override
         public Flow flow() {
@@ -66,14 +64,13 @@ public sealed interface LatencyMessage extends PeerMessage {
      *
      * @param isFromLeader whether the sender is the Raft leader; {@code slow} is empty otherwise
      */
-    @Encoded(value = Codec.class, since = FORMAT)
+    @Encoded(type = 0x0213, values = Codec.class, since = FORMAT)
     record LatencyReport(
             @Max(ELEMENTS_MAX) List<PeerLatency> peers,
             @Max(ELEMENTS_MAX) List<DeviceLatency> devices,
             boolean isFromLeader,
             @Max(ELEMENTS_MAX) List<SlowComponent> slow)
             implements LatencyMessage, LatencyReportCodec {
-        static final int TYPE = 0x0213;
 
         public LatencyReport {
             peers = List.copyOf(peers);
@@ -90,7 +87,7 @@ public sealed interface LatencyMessage extends PeerMessage {
      * @param hung those that are without progress for their limit
      * @param heldDown those that are hung, or have not worked for their hold-down time since
      */
-    @Encoded(value = Codec.class, since = HangReport.FORMAT_VERSION)
+    @Encoded(type = 0x0214, values = Codec.class, since = HangReport.FORMAT_VERSION)
     record HangReport(
             @Max(ELEMENTS_MAX) List<DeviceId> stalled,
             @Max(ELEMENTS_MAX) List<DeviceId> hung,
@@ -98,7 +95,6 @@ public sealed interface LatencyMessage extends PeerMessage {
             implements LatencyMessage, HangReportCodec {
         public static final HangReport EMPTY = new HangReport(List.of(), List.of(), List.of());
         public static final int FORMAT_VERSION = 4;
-        static final int TYPE = 0x0214;
 
         public HangReport {
             stalled = List.copyOf(stalled);

@@ -28,7 +28,7 @@ public sealed interface LeaseMessage extends PeerMessage {
      *     groups, which would otherwise stall when it exits
      * @param unreachable the nodes from which the sender receives nothing
      */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0201, values = Codec.class)
     record Heartbeat(
             long sentNanos,
             boolean isolated,
@@ -36,7 +36,6 @@ public sealed interface LeaseMessage extends PeerMessage {
             boolean wantsOut,
             @Max(Limits.NODES_MAX) List<NodeId> unreachable)
             implements LeaseMessage, HeartbeatCodec {
-        static final int TYPE = 0x0201;
 
         public Heartbeat {
             unreachable = List.copyOf(unreachable);
@@ -49,11 +48,9 @@ public sealed interface LeaseMessage extends PeerMessage {
      *
      * @param isShort whether the sender will assume only the fast timers' lease
      */
-    @Encoded(value = Codec.class, since = 4)
+    @Encoded(type = 0x0208, values = Codec.class, since = 4)
     record ReadyHeartbeat(boolean isShort, Heartbeat heartbeat)
-            implements LeaseMessage, ReadyHeartbeatCodec {
-        static final int TYPE = 0x0208;
-    }
+            implements LeaseMessage, ReadyHeartbeatCodec {}
 
     /**
      * The reply to a heartbeat.
@@ -90,10 +87,9 @@ public sealed interface LeaseMessage extends PeerMessage {
      *
      * @param winners the nodes of the winning side that answer the sender, and are not isolated
      */
-    @Encoded(value = Codec.class, since = 3)
+    @Encoded(type = 0x0203, values = Codec.class, since = 3)
     record Working(@Max(Limits.NODES_MAX) List<NodeId> winners)
             implements LeaseMessage, WorkingCodec {
-        static final int TYPE = 0x0203;
 
         public Working {
             winners = List.copyOf(winners);
@@ -105,10 +101,9 @@ public sealed interface LeaseMessage extends PeerMessage {
      *
      * @param devices those that are not
      */
-    @Encoded(value = Codec.class, since = 3)
+    @Encoded(type = 0x0204, values = Codec.class, since = 3)
     record FullDevices(@Max(Limits.DEVICES_PER_NODE_MAX) List<DeviceId> devices)
             implements LeaseMessage, FullDevicesCodec {
-        static final int TYPE = 0x0204;
 
         public FullDevices {
             devices = List.copyOf(devices);
@@ -120,10 +115,9 @@ public sealed interface LeaseMessage extends PeerMessage {
      *
      * @param devices those that have none
      */
-    @Encoded(value = Codec.class, since = 4)
+    @Encoded(type = 0x0205, values = Codec.class, since = 4)
     record LowDevices(@Max(Limits.DEVICES_PER_NODE_MAX) List<DeviceId> devices)
             implements LeaseMessage, LowDevicesCodec {
-        static final int TYPE = 0x0205;
 
         public LowDevices {
             devices = List.copyOf(devices);
@@ -131,22 +125,18 @@ public sealed interface LeaseMessage extends PeerMessage {
     }
 
     /** The end of the sender's {@link Timeline}: its last segment, and the index of its view. */
-    @Encoded(value = Codec.class, since = Timeline.FORMAT_VERSION)
-    record Position(Timeline.Segment segment, long index) implements LeaseMessage, PositionCodec {
-        static final int TYPE = 0x0206;
-    }
+    @Encoded(type = 0x0206, values = Codec.class, since = Timeline.FORMAT_VERSION)
+    record Position(Timeline.Segment segment, long index) implements LeaseMessage, PositionCodec {}
 
     /**
      * The nodes whose heartbeats reach the sender while their data lane is silent. Sent when they
      * change, and with each heartbeat while there are any.
      */
-    @Encoded(value = Codec.class, since = SilentData.FORMAT)
+    @Encoded(type = 0x0207, values = Codec.class, since = SilentData.FORMAT)
     record SilentData(@Max(Limits.NODES_MAX) List<NodeId> nodes)
             implements LeaseMessage, SilentDataCodec {
         /** The format version from which nodes probe the data lane. */
         public static final int FORMAT = 4;
-
-        static final int TYPE = 0x0207;
 
         public SilentData {
             nodes = List.copyOf(nodes);

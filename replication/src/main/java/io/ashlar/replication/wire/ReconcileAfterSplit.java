@@ -9,10 +9,9 @@ import io.ashlar.common.PgId;
  *
  * @param groupCount the pool's number of groups in the sender's term
  */
-@Encoded(value = Codec.class, since = 2)
+@Encoded(type = 0x0116, values = Codec.class, since = 2)
 public record ReconcileAfterSplit(int groupCount, GroupMessage.ReconcileRequest request)
         implements GroupMessage, ReconcileAfterSplitCodec {
-    static final int TYPE = 0x0116;
 
     @Override
     public PgId pg() {

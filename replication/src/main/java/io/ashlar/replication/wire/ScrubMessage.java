@@ -33,24 +33,19 @@ public sealed interface ScrubMessage extends GroupMessage {
     long scrubId();
 
     /** Requests the group's chunks after the given one, or from the start. */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0120, values = Codec.class)
     record ListChunks(PgId pg, long epoch, long scrubId, Optional<ChunkId> after)
-            implements ScrubMessage, ListChunksCodec {
-        static final int TYPE = 0x0120;
-    }
+            implements ScrubMessage, ListChunksCodec {}
 
     /** The member's next chunks, in order; fewer than {@link #CHUNKS_MAX} if there are no more. */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0121, values = Codec.class)
     record Chunks(PgId pg, long epoch, long scrubId, @Max(CHUNKS_MAX) List<ChunkId> chunks)
-            implements ScrubMessage, ChunksCodec {
-        static final int TYPE = 0x0121;
-    }
+            implements ScrubMessage, ChunksCodec {}
 
     /** Requests the member's checksums for a range, which the primary keeps locked meanwhile. */
-    @Encoded(Codec.class)
+    @Encoded(type = 0x0122, values = Codec.class)
     record Inspect(PgId pg, long epoch, long scrubId, BlockRange range)
             implements ScrubMessage, InspectCodec {
-        static final int TYPE = 0x0122;
 
         static Inspect decode(ByteBuf in) {
             Inspect inspect = InspectCodec.decode(in);

@@ -119,12 +119,8 @@ public final class Linearizability {
                 zone.firstEnd = 0; // the initial value
             }
         }
-        List<Zone> forward = new ArrayList<>();
-        for (Zone zone : zones.values()) {
-            if (zone.isForward()) {
-                forward.add(zone);
-            }
-        }
+        List<Zone> forward =
+                new ArrayList<>(zones.values().stream().filter(Zone::isForward).toList());
         forward.sort(Comparator.comparingLong(Zone::low).thenComparingLong(zone -> zone.value));
         Zone widest = null;
         for (Zone zone : forward) {

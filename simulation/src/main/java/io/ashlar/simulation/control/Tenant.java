@@ -9,22 +9,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** A project's user, who keeps asking for more than its quotas allow. */
-final class Tenant {
+record Tenant(Site site, SimScheduler scheduler, SimRandom random) {
     static final String PROJECT = "tenant";
     static final long VOLUMES_MAX = 3;
     static final long SNAPSHOTS_MAX = 3;
     private static final long UNIT_BYTES = 64 * 1024;
     static final long BYTES_MAX = 6 * UNIT_BYTES;
-
-    private final Site site;
-    private final SimScheduler scheduler;
-    private final SimRandom random;
-
-    Tenant(Site site, SimScheduler scheduler, SimRandom random) {
-        this.site = site;
-        this.scheduler = scheduler;
-        this.random = random;
-    }
 
     static Schemas.CreateProject project() {
         return new Schemas.CreateProject(

@@ -16,17 +16,11 @@ import java.util.Objects;
  * With all nodes up, every job, rebuild and change of a code ends, or says what the operator can
  * do: the invariant "end" of docs/protocol.md.
  */
-public final class EndCheck {
+public record EndCheck(Testbed cluster) {
     private static final long BUDGET_NANOS = 300 * SimWorld.SECOND;
 
     /** A note may be left over from a fault, until the control loop has looked again. */
     private static final long STEADY_NANOS = 3 * SimWorld.SECOND;
-
-    private final Testbed cluster;
-
-    public EndCheck(Testbed cluster) {
-        this.cluster = cluster;
-    }
 
     public void await() {
         long[] quietSince = {cluster.world().nowNanos()};

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Verifies the claims of health and {@code ok-to-stop}: the invariant "truth" of docs/protocol.md.
  */
-public final class TruthCheck {
+public record TruthCheck(Testbed cluster, SimRandom random) {
     private static final long SAMPLE_NANOS_MAX = SimWorld.SECOND;
     private static final long NAMING_NANOS = 30 * SimWorld.SECOND;
     private static final List<HealthCode> LAYOUT_WARNINGS =
@@ -62,14 +62,6 @@ public final class TruthCheck {
                             + "; health: "
                             + health);
         }
-    }
-
-    private final Testbed cluster;
-    private final SimRandom random;
-
-    public TruthCheck(Testbed cluster, SimRandom random) {
-        this.cluster = cluster;
-        this.random = random;
     }
 
     /** From now on, compares promises with the disks at random instants. That disturbs no node. */

@@ -347,7 +347,9 @@ public final class CloneWorkload {
                         owner,
                         -1);
         var creation = names % 2 == 0 ? plain.encrypted(SimKeys.VOLUME) : plain;
-        return isCached && random.chance(0.8) ? creation.withDurability(Durability.REPLICATED) : creation;
+        return isCached && random.chance(0.8)
+                ? creation.withDurability(Durability.REPLICATED)
+                : creation;
     }
 
     /**

@@ -16,19 +16,13 @@ import java.util.function.Consumer;
  * External bases whose contents follow from their URL, behind a source that is slow and often
  * fails.
  */
-public final class SimImages implements ExternalImages {
+public record SimImages(SimProcess process) implements ExternalImages {
     private static final String PREFIX = "nbd://image/";
     private static final int CHUNK_BYTES = 64 * 1024;
     private static final int REGIONS = Region.ofChunk(new VolumeId(1), 0).size();
 
     /** Below the values that the clone workload writes. */
     private static final long FIRST_VALUE = 1L << 31;
-
-    private final SimProcess process;
-
-    public SimImages(SimProcess process) {
-        this.process = process;
-    }
 
     /**
      * @param regions a bit for each region that is not zeros

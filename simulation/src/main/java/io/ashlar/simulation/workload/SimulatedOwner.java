@@ -113,11 +113,7 @@ public final class SimulatedOwner {
     }
 
     public int inFlight() {
-        int count = 0;
-        for (Tenure tenure : tenures.values()) {
-            count += tenure.inFlight;
-        }
-        return count;
+        return tenures.values().stream().mapToInt(tenure -> tenure.inFlight).sum();
     }
 
     /** Whether it owns the volume and every group has its epoch. */

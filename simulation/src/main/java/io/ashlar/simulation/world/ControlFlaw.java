@@ -292,7 +292,8 @@ public enum ControlFlaw {
             if (before != null && after != null) {
                 VolumeLayers layers = after.layers();
                 VolumeLayers whole = layers.withBelow(before.layers().layers(before.id()));
-                return new Result(result.state().withVolume(after.withLayers(whole)), result.outcome());
+                return new Result(
+                        result.state().withVolume(after.withLayers(whole)), result.outcome());
             }
         }
         return result;

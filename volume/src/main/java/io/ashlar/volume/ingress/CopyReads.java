@@ -27,19 +27,11 @@ import org.slf4j.LoggerFactory;
  * Reads a copy's source (ADR 15) directly from its placement groups, since frozen layers need no
  * owner. Owned by the volume shard.
  */
-final class CopyReads {
+record CopyReads(IngressContext context, BlockGroups groups) {
     private static final Logger LOG = LoggerFactory.getLogger(CopyReads.class);
 
     /** A source range that one request reads, and its position in the result. */
     private record Piece(PgRequest.ReadSnapshot request, long position, int at) {}
-
-    private final IngressContext context;
-    private final BlockGroups groups;
-
-    CopyReads(IngressContext context, BlockGroups groups) {
-        this.context = context;
-        this.groups = groups;
-    }
 
     /** The data of one copy, as it arrives. */
     private final class Reading {

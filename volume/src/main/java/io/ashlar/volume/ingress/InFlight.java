@@ -97,17 +97,9 @@ final class InFlight {
 
     private static long dataBytes(PendingCommand command) {
         return switch (command.request) {
-            case IoRequest.Read read -> read.length();
-            case IoRequest.Write write -> write.data().length();
-            case IoRequest.OrWrite or -> or.data().length();
-            case IoRequest.CompareAndWrite compare -> 2 * compare.data().length();
-            case IoRequest.WriteCopy copy -> copy.length();
-            case IoRequest.Settle _, IoRequest.TakeCopyPoint _ -> 0;
-            case IoRequest.Zero _,
-                    IoRequest.Format _,
-                    IoRequest.Flush _,
-                    IoRequest.ChangeReservations _ ->
-                    0;
+            case IoRequest.Zero _, IoRequest.Settle _ -> 0;
+            case IoRequest.CompareAndWrite compare -> 2 * compare.bytes();
+            default -> command.request.bytes();
         };
     }
 

@@ -7,6 +7,7 @@ import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.Nonces;
+import io.ashlar.common.queue.FanOut;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
@@ -428,25 +429,18 @@ public final class Ingress {
         }
         ToOwner told =
                 new ToOwner.ResetConfirmed(reset.volume(), reset.accessEpoch(), reset.number());
-        if (concerned.isEmpty()) {
-            context.post().send(from.node(), told);
-            return;
-        }
-        int[] open = {concerned.size()};
-        for (AssociationState association : concerned) {
-            association.shard.execute(() -> {
-                if (isNew) {
-                    association.listener.accept(
-                            new AssociationEvent.VolumeReset(reset.volume(), reset.reset()));
-                }
-                context.shard()
-                        .execute(() -> {
-                            if (--open[0] == 0) {
-                                context.post().send(from.node(), told);
+        FanOut.forAll(
+                concerned,
+                (association, delivered) ->
+                        association.shard.execute(() -> {
+                            if (isNew) {
+                                association.listener.accept(
+                                        new AssociationEvent.VolumeReset(
+                                                reset.volume(), reset.reset()));
                             }
-                        });
-            });
-        }
+                            context.shard().execute(delivered);
+                        }),
+                () -> context.post().send(from.node(), told));
     }
 
     // ---- from the transport and the control plane
@@ -494,17 +488,11 @@ public final class Ingress {
      * a response afterwards may immediately check the result through another session.
      */
     private void afterEventsDelivered(Runnable then) {
-        int[] open = {associations.size() + 1};
-        Runnable told =
-                () -> {
-                    if (--open[0] == 0) {
-                        then.run();
-                    }
-                };
-        for (AssociationState association : associations.values()) {
-            association.shard.execute(() -> context.shard().execute(told));
-        }
-        told.run();
+        FanOut.forAll(
+                associations.values(),
+                (association, told) ->
+                        association.shard.execute(() -> context.shard().execute(told)),
+                then);
     }
 
     /** Calls the visitor for each open association. */

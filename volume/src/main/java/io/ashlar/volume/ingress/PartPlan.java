@@ -38,36 +38,8 @@ final class PartPlan {
         this.comparison = comparison;
         this.checksums = checksums;
         this.chunkBytes = chunkBytes;
-        this.start =
-                switch (request) {
-                    case IoRequest.Read read -> read.offset();
-                    case IoRequest.Write write -> write.offset();
-                    case IoRequest.OrWrite or -> or.offset();
-                    case IoRequest.CompareAndWrite compare -> compare.offset();
-                    case IoRequest.Settle settle -> settle.offset();
-                    case IoRequest.Zero zero -> zero.offset();
-                    case IoRequest.TakeCopyPoint _,
-                            IoRequest.Format _,
-                            IoRequest.Flush _,
-                            IoRequest.ChangeReservations _ ->
-                            0;
-                    case IoRequest.WriteCopy copy -> throw notRead(copy);
-                };
-        this.end =
-                switch (request) {
-                    case IoRequest.Read read -> start + read.length();
-                    case IoRequest.Write write -> start + write.data().length();
-                    case IoRequest.OrWrite or -> start + or.data().length();
-                    case IoRequest.CompareAndWrite compare -> start + compare.data().length();
-                    case IoRequest.Settle settle -> start + settle.mark().length();
-                    case IoRequest.Zero zero -> start + zero.length();
-                    case IoRequest.TakeCopyPoint _,
-                            IoRequest.Format _,
-                            IoRequest.Flush _,
-                            IoRequest.ChangeReservations _ ->
-                            0;
-                    case IoRequest.WriteCopy copy -> throw notRead(copy);
-                };
+        this.start = request.offset();
+        this.end = start + request.bytes();
         this.position = start;
     }
 

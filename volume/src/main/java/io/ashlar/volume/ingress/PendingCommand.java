@@ -124,37 +124,27 @@ final class PendingCommand {
 
     /** Describes it for the log of slow commands. */
     Steps.AtIngress step(ProcessId ingress, IoResult result) {
-        record Access(String operation, long offset, long bytes) {}
-        Access access =
+        String operation =
                 switch (request) {
-                    case IoRequest.Read read -> new Access("read", read.offset(), read.length());
-                    case IoRequest.Write write ->
-                            new Access("write", write.offset(), write.data().length());
-                    case IoRequest.OrWrite or ->
-                            new Access("or-write", or.offset(), or.data().length());
-                    case IoRequest.CompareAndWrite compare ->
-                            new Access(
-                                    "compare-and-write", compare.offset(), compare.data().length());
-                    case IoRequest.Zero zero ->
-                            new Access(
-                                    zero.deallocate() ? "trim" : "zero",
-                                    zero.offset(),
-                                    zero.length());
-                    case IoRequest.WriteCopy copy ->
-                            new Access("copy", copy.offset(), copy.length());
-                    case IoRequest.Settle settle -> new Access("settle", settle.offset(), 0);
-                    case IoRequest.TakeCopyPoint _ -> new Access("copy-point", 0, 0);
-                    case IoRequest.Format _ -> new Access("format", 0, 0);
-                    case IoRequest.Flush _ -> new Access("flush", 0, 0);
-                    case IoRequest.ChangeReservations _ -> new Access("reservation", 0, 0);
+                    case IoRequest.Read _ -> "read";
+                    case IoRequest.Write _ -> "write";
+                    case IoRequest.OrWrite _ -> "or-write";
+                    case IoRequest.CompareAndWrite _ -> "compare-and-write";
+                    case IoRequest.Zero zero -> zero.deallocate() ? "trim" : "zero";
+                    case IoRequest.WriteCopy _ -> "copy";
+                    case IoRequest.Settle _ -> "settle";
+                    case IoRequest.TakeCopyPoint _ -> "copy-point";
+                    case IoRequest.Format _ -> "format";
+                    case IoRequest.Flush _ -> "flush";
+                    case IoRequest.ChangeReservations _ -> "reservation";
                 };
         return new Steps.AtIngress(
                 new Steps.CommandKey(ingress, association().number, number),
                 association().id.host(),
                 volume(),
-                access.operation(),
-                access.offset(),
-                access.bytes(),
+                operation,
+                request.offset(),
+                request instanceof IoRequest.Settle ? 0 : request.bytes(),
                 hostDataNanos,
                 result instanceof IoResult.Failed(IoError error) ? error.name() : null);
     }

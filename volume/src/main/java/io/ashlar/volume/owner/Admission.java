@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Admits the parts queued on the connections of one volume's hosts. {@link VolumeFence} makes the
  * decisions, and this class acts on them. Owned by the volume shard.
  */
-final class Admission {
+record Admission(Gate gate, VolumeFence fence, OwnerContext context) {
     /** The volume's side of admission. */
     interface Gate {
         /** Whether anything may be admitted now. */
@@ -55,16 +55,6 @@ final class Admission {
 
         /** Handles a flush at the head of its queue, which is not yet admitted or rejected. */
         void onFlush(OwnedPart part);
-    }
-
-    private final Gate gate;
-    private final VolumeFence fence;
-    private final OwnerContext context;
-
-    Admission(Gate gate, VolumeFence fence, OwnerContext context) {
-        this.gate = gate;
-        this.fence = fence;
-        this.context = context;
     }
 
     /** Handles a host's reply to a ping that the ingress sent while it held the given tick. */

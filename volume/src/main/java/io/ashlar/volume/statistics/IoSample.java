@@ -29,11 +29,7 @@ public record IoSample(int queueDepth, Map<IoKind, Done> byKind) {
 
         /** Returns the number of commands. */
         public long operations() {
-            long sum = 0;
-            for (long count : buckets.values()) {
-                sum += count;
-            }
-            return sum;
+            return buckets.values().stream().mapToLong(Long::longValue).sum();
         }
 
         /**

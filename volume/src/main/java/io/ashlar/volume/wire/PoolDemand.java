@@ -11,10 +11,9 @@ import io.ashlar.replication.PeerMessage;
  * @param commands the demand on the IOPS limit
  * @param bytes the demand on the bandwidth limit
  */
-@Encoded(Values.class)
+@Encoded(type = 0x0501, values = Values.class)
 public record PoolDemand(int pool, Demand commands, Demand bytes)
         implements PeerMessage, PoolDemandCodec {
-    public static final int TYPE = 0x0501;
 
     /**
      * The demand on one limit.

@@ -9,7 +9,5 @@ import io.ashlar.replication.PeerMessage;
  *
  * @param tick starts at 1, and increases at least about once a second
  */
-@Encoded(Values.class)
-public record Ticket(long tick) implements PeerMessage, TicketCodec {
-    public static final int TYPE = 0x0500;
-}
+@Encoded(type = 0x0500, values = Values.class)
+public record Ticket(long tick) implements PeerMessage, TicketCodec {}

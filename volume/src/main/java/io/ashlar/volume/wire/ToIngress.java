@@ -54,10 +54,9 @@ public sealed interface ToIngress extends PeerMessage {
     }
 
     /** A part succeeded. Data and checksums are empty except for a read. */
-    @Encoded(Values.class)
+    @Encoded(type = 0x0410, values = Values.class)
     record PartDone(long incarnation, long part, Payload data, int[] checksums)
             implements OfPart, PartDoneCodec {
-        public static final int TYPE = 0x0410;
 
         @Override
         public Flow flow() {
@@ -66,11 +65,9 @@ public sealed interface ToIngress extends PeerMessage {
     }
 
     /** A part failed. */
-    @Encoded(Values.class)
+    @Encoded(type = 0x0411, values = Values.class)
     record PartFailed(long incarnation, long part, IoError error)
-            implements OfPart, PartFailedCodec {
-        public static final int TYPE = 0x0411;
-    }
+            implements OfPart, PartFailedCodec {}
 
     /**
      * A part was rejected, or abandoned by a deposed owner: {@link IoError#FENCED}.
@@ -79,7 +76,7 @@ public sealed interface ToIngress extends PeerMessage {
      * @param serving whether the sender is serving the volume at that epoch
      * @param tick a fresh ticket of the sender
      */
-    @Encoded(Values.class)
+    @Encoded(type = 0x0412, values = Values.class)
     record PartRefused(
             long incarnation,
             long part,
@@ -87,32 +84,25 @@ public sealed interface ToIngress extends PeerMessage {
             long accessEpoch,
             boolean serving,
             long tick)
-            implements OfPart, PartRefusedCodec {
-        public static final int TYPE = 0x0412;
-    }
+            implements OfPart, PartRefusedCodec {}
 
     /**
      * The reply to a {@link ToOwner.Control}. If not {@code done}, the request must be resent to
      * the serving owner.
      */
-    @Encoded(Values.class)
+    @Encoded(type = 0x0413, values = Values.class)
     record ControlDone(long incarnation, long id, boolean done)
-            implements OfRequest, ControlDoneCodec {
-        public static final int TYPE = 0x0413;
-    }
+            implements OfRequest, ControlDoneCodec {}
 
     /** Requests a ping of the host on a connection, and carries a fresh ticket. */
-    @Encoded(Values.class)
+    @Encoded(type = 0x0414, values = Values.class)
     record Ping(long incarnation, VolumeId volume, long connection, long tick)
-            implements OfVolume, PingCodec {
-        public static final int TYPE = 0x0414;
-    }
+            implements OfVolume, PingCodec {}
 
     /** Announces that the sender is serving a volume. {@code tick} is a ticket that it accepts. */
-    @Encoded(Values.class)
-    record Serving(VolumeId volume, long accessEpoch, long tick) implements OfVolume, ServingCodec {
-        public static final int TYPE = 0x0415;
-    }
+    @Encoded(type = 0x0415, values = Values.class)
+    record Serving(VolumeId volume, long accessEpoch, long tick)
+            implements OfVolume, ServingCodec {}
 
     /**
      * A volume was reset by the given association at the given ingress. Confirmed by {@link
@@ -122,7 +112,7 @@ public sealed interface ToIngress extends PeerMessage {
      * @param number the reset's sequence number at that epoch
      * @param tick a ticket issued after the reset, with which hosts can continue
      */
-    @Encoded(Values.class)
+    @Encoded(type = 0x0416, values = Values.class)
     record VolumeReset(
             VolumeId volume,
             NodeId ingress,
@@ -131,14 +121,11 @@ public sealed interface ToIngress extends PeerMessage {
             long accessEpoch,
             long number,
             long tick)
-            implements OfVolume, VolumeResetCodec {
-        public static final int TYPE = 0x0416;
-    }
+            implements OfVolume, VolumeResetCodec {}
 
     /** The owner's stream broke, so replies may have been lost. */
-    @Encoded(Values.class)
+    @Encoded(type = 0x0417, values = Values.class)
     record RepliesLost() implements ToIngress, RepliesLostCodec {
-        public static final int TYPE = 0x0417;
 
         @Override
         public long subject() {
@@ -150,17 +137,14 @@ public sealed interface ToIngress extends PeerMessage {
      * The sender has not admitted a part and never will. It must be forwarded, with its original
      * stamp, to an owner with at least this access epoch.
      */
-    @Encoded(Values.class)
+    @Encoded(type = 0x0418, values = Values.class)
     record PartMoved(long incarnation, long part, long accessEpoch)
-            implements OfPart, PartMovedCodec {
-        public static final int TYPE = 0x0418;
-    }
+            implements OfPart, PartMovedCodec {}
 
     /** Answers a {@link ToOwner.Move}. */
-    @Encoded(Values.class)
+    @Encoded(type = 0x0419, values = Values.class)
     record MoveAnswer(long incarnation, long id, MoveResult result)
             implements OfRequest, MoveAnswerCodec {
-        public static final int TYPE = 0x0419;
 
         static final int DETAIL_BYTES_MAX = 2_000;
     }
@@ -171,7 +155,7 @@ public sealed interface ToIngress extends PeerMessage {
      * @param accessEpoch the epoch at which the volume is quiesced, or 0 if it is not
      * @param problem the human-readable reason if it is not, else empty
      */
-    @Encoded(Values.class)
+    @Encoded(type = 0x041A, values = Values.class)
     record BarrierAnswer(
             long incarnation,
             long id,
@@ -179,16 +163,14 @@ public sealed interface ToIngress extends PeerMessage {
             long accessEpoch,
             @Max(BarrierAnswer.PROBLEM_BYTES_MAX) String problem)
             implements OfRequest, BarrierAnswerCodec {
-        public static final int TYPE = 0x041A;
 
         static final int PROBLEM_BYTES_MAX = 2_000;
     }
 
     /** Answers a {@link ToOwner.Count}. */
-    @Encoded(Values.class)
+    @Encoded(type = 0x041B, values = Values.class)
     record Counted(long incarnation, long id, VolumeTotals totals)
             implements OfRequest, CountedCodec {
-        public static final int TYPE = 0x041B;
 
         @Override
         public Flow flow() {

@@ -33,7 +33,7 @@ public sealed interface ToOwner extends PeerMessage {
      * @param former its stamp for the previous owner, if that one handed the volume over
      * @param action the operation
      */
-    @Encoded(Values.class)
+    @Encoded(type = 0x0400, values = Values.class)
     record Part(
             long part,
             long association,
@@ -47,7 +47,6 @@ public sealed interface ToOwner extends PeerMessage {
             @Nullable Stamp former,
             Action action)
             implements ToOwner, PartCodec {
-        public static final int TYPE = 0x0400;
 
         @Override
         public Flow flow() {
@@ -122,7 +121,7 @@ public sealed interface ToOwner extends PeerMessage {
      * @param subject a part id for SETTLE, a command id for ABORT, a connection id for CONNECTION,
      *     else 0
      */
-    @Encoded(Values.class)
+    @Encoded(type = 0x0401, values = Values.class)
     record Control(
             long id,
             VolumeId volume,
@@ -131,7 +130,6 @@ public sealed interface ToOwner extends PeerMessage {
             long association,
             long subject)
             implements ToOwner, ControlCodec {
-        public static final int TYPE = 0x0401;
 
         /**
          * Asks the owner to confirm that all unmapped hosts are fenced. It is encoded as an abort
@@ -157,26 +155,22 @@ public sealed interface ToOwner extends PeerMessage {
      * @param ownerIncarnation the owner process that issued the tick
      * @param tick the newest tick that the ingress held when it sent the ping
      */
-    @Encoded(Values.class)
+    @Encoded(type = 0x0402, values = Values.class)
     record Pong(
             VolumeId volume,
             @Max(HOST_BYTES_MAX) String host,
             long connection,
             long ownerIncarnation,
             long tick)
-            implements ToOwner, PongCodec {
-        public static final int TYPE = 0x0402;
-    }
+            implements ToOwner, PongCodec {}
 
     /**
      * Asks the owner to move the volume.
      *
      * @param id of this request; answered by {@link ToIngress.MoveAnswer}
      */
-    @Encoded(Values.class)
-    record Move(long id, VolumeId volume, NodeId target) implements ToOwner, MoveCodec {
-        public static final int TYPE = 0x0403;
-    }
+    @Encoded(type = 0x0403, values = Values.class)
+    record Move(long id, VolumeId volume, NodeId target) implements ToOwner, MoveCodec {}
 
     /**
      * Requests that the owner drain and hold a volume for a layer change. Answered by {@link
@@ -185,10 +179,8 @@ public sealed interface ToOwner extends PeerMessage {
      * @param id the request's id
      * @param isOver the change was abandoned or rejected, so the owner resumes; not answered
      */
-    @Encoded(Values.class)
-    record Barrier(long id, VolumeId volume, boolean isOver) implements ToOwner, BarrierCodec {
-        public static final int TYPE = 0x0404;
-    }
+    @Encoded(type = 0x0404, values = Values.class)
+    record Barrier(long id, VolumeId volume, boolean isOver) implements ToOwner, BarrierCodec {}
 
     /**
      * Confirms that the sender's hosts were notified of a reset and all earlier ones.
@@ -196,20 +188,17 @@ public sealed interface ToOwner extends PeerMessage {
      * @param accessEpoch from the {@link ToIngress.VolumeReset}
      * @param number from the same message
      */
-    @Encoded(Values.class)
+    @Encoded(type = 0x0405, values = Values.class)
     record ResetConfirmed(VolumeId volume, long accessEpoch, long number)
-            implements ToOwner, ResetConfirmedCodec {
-        public static final int TYPE = 0x0405;
-    }
+            implements ToOwner, ResetConfirmedCodec {}
 
     /**
      * Requests the process's I/O totals for a volume that it owns or has owned.
      *
      * @param id the request's id; answered by {@link ToIngress.Counted}
      */
-    @Encoded(Values.class)
+    @Encoded(type = 0x0406, values = Values.class)
     record Count(long id, VolumeId volume) implements ToOwner, CountCodec {
-        public static final int TYPE = 0x0406;
 
         @Override
         public Flow flow() {

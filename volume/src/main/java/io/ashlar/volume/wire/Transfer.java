@@ -40,16 +40,12 @@ public sealed interface Transfer extends PeerMessage {
     }
 
     /** Offers the volume to the receiver. Nothing has changed yet. */
-    @Encoded(Values.class)
-    record Offer(VolumeId volume, long accessEpoch, long move) implements Transfer, OfferCodec {
-        public static final int TYPE = 0x0420;
-    }
+    @Encoded(type = 0x0420, values = Values.class)
+    record Offer(VolumeId volume, long accessEpoch, long move) implements Transfer, OfferCodec {}
 
     /** Accepts the offer. */
-    @Encoded(Values.class)
-    record Ready(VolumeId volume, long accessEpoch, long move) implements Transfer, ReadyCodec {
-        public static final int TYPE = 0x0421;
-    }
+    @Encoded(type = 0x0421, values = Values.class)
+    record Ready(VolumeId volume, long accessEpoch, long move) implements Transfer, ReadyCodec {}
 
     /**
      * The sender has drained, and admits nothing until it knows the move's outcome.
@@ -59,7 +55,7 @@ public sealed interface Transfer extends PeerMessage {
      * @param drained the parts that were in flight then, and have now completed
      * @param held the parts that are queued now
      */
-    @Encoded(Values.class)
+    @Encoded(type = 0x0422, values = Values.class)
     record State(
             VolumeId volume,
             long accessEpoch,
@@ -70,15 +66,11 @@ public sealed interface Transfer extends PeerMessage {
             int drained,
             int held,
             HandOver handOver)
-            implements Transfer, StateCodec {
-        public static final int TYPE = 0x0422;
-    }
+            implements Transfer, StateCodec {}
 
     /**
      * Confirms that the sender keeps the {@link State} until it or another node owns the volume.
      */
-    @Encoded(Values.class)
-    record Taken(VolumeId volume, long accessEpoch, long move) implements Transfer, TakenCodec {
-        public static final int TYPE = 0x0423;
-    }
+    @Encoded(type = 0x0423, values = Values.class)
+    record Taken(VolumeId volume, long accessEpoch, long move) implements Transfer, TakenCodec {}
 }

@@ -11,7 +11,6 @@ import io.ashlar.volume.IoError;
 import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.Reset;
 import io.netty.buffer.ByteBuf;
-import java.util.function.ToIntFunction;
 
 /** Encodes the values that messages share. Out-of-range values are rejected as format errors. */
 final class Values {
@@ -95,11 +94,35 @@ final class Values {
     }
 
     static void writeError(ByteBuf out, IoError error) {
-        out.writeByte(ErrorCodes.of(error));
+        out.writeByte(code(error));
     }
 
     static IoError readError(ByteBuf in) {
-        return Wire.readCode(in, IoError.values(), ErrorCodes::of);
+        return Wire.readCode(in, IoError.values(), Values::code);
+    }
+
+    /** Independent of the enum's order. */
+    private static int code(IoError error) {
+        return switch (error) {
+            case OUT_OF_RANGE -> 1;
+            case NO_SUCH_VOLUME -> 2;
+            case UNRECOVERED_READ -> 3;
+            case WRITE_FAULT -> 4;
+            case OUT_OF_SPACE -> 6;
+            case READ_ONLY -> 7;
+            case RESERVATION_CONFLICT -> 8;
+            case FENCED -> 9;
+            case UNREACHABLE -> 10;
+            case OVERLOADED -> 12;
+            case ABORTED -> 13;
+            case INTERNAL -> 14;
+            case INVALID_RELEASE -> 15;
+            case INVALID_RESERVATION -> 16;
+            case TOO_MANY_REGISTRATIONS -> 17;
+            case TOO_MANY_COPY_POINTS -> 18;
+            case COPY_POINT_EXPIRED -> 19;
+            case NOT_RESERVED -> 20;
+        };
     }
 
     static void writeScope(ByteBuf out, ToOwner.Scope scope) {

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.stream.Stream;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
@@ -74,12 +75,8 @@ public final class NativeLibrary {
 
     private static boolean isOnLibraryPath() {
         String path = System.getProperty("java.library.path", "");
-        for (String entry : path.split(File.pathSeparator, -1)) {
-            if (!entry.isEmpty() && Files.isRegularFile(Path.of(entry, NAME))) {
-                return true;
-            }
-        }
-        return false;
+        return Stream.of(path.split(File.pathSeparator, -1))
+                .anyMatch(entry -> !entry.isEmpty() && Files.isRegularFile(Path.of(entry, NAME)));
     }
 
     /**

@@ -1,10 +1,10 @@
 package io.ashlar.chunkstore.rocks.index;
 
-import io.ashlar.chunkstore.Directories;
 import io.ashlar.chunkstore.rocks.db.Batch;
 import io.ashlar.chunkstore.rocks.db.RocksStore;
 import io.ashlar.chunkstore.rocks.db.Seal;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.common.files.DurableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -80,7 +80,7 @@ public final class FlushStamp {
             write(out, 0);
         }
         Files.move(part, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-        Directories.fsync(directory);
+        DurableFile.fsyncDirectory(directory);
     }
 
     private static long read(Path path) throws IOException {

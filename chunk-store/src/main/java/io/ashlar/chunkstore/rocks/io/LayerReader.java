@@ -24,20 +24,8 @@ import java.util.function.Consumer;
 import org.rocksdb.RocksDBException;
 
 /** Reads through several layers. Used by the reader threads, each with its own scratch. */
-public final class LayerReader {
-
-    private final ChunkReader chunks;
-    private final LayerBitmaps layerBitmaps;
-    private final IndexGate gate;
-    private final Failure failure;
-
-    public LayerReader(
-            ChunkReader chunks, LayerBitmaps layerBitmaps, IndexGate gate, Failure failure) {
-        this.gate = gate;
-        this.failure = failure;
-        this.chunks = chunks;
-        this.layerBitmaps = layerBitmaps;
-    }
+public record LayerReader(
+        ChunkReader chunks, LayerBitmaps layerBitmaps, IndexGate gate, Failure failure) {
 
     /**
      * Starts {@link io.ashlar.chunkstore.ChunkDevice#readLayers}; the callback is as for {@link

@@ -22,8 +22,16 @@ import org.rocksdb.RocksDBException;
  *   <li>The last pages are for stripe maps, since encoded data is freed by rewriting those.
  *   <li>Copies must also leave the reserve and the spare pages untouched.
  * </ul>
+ *
+ * @param withGap groups of which a log entry was rejected. Later ones are too, so that no log has a
+ *     gap
  */
-public final class WriteAdmission {
+public record WriteAdmission(
+        PayloadStore payloads,
+        SpaceGauge gauge,
+        Checkpoints checkpoints,
+        IntPredicate compressedPools,
+        Set<PgId> withGap) {
     enum Decision {
         ACCEPT,
         ACCEPT_COMPRESSED,
@@ -43,27 +51,6 @@ public final class WriteAdmission {
 
     /** The size of the largest stripe map. */
     private static final int MAP_PAGES = 256;
-
-    private final PayloadStore payloads;
-    private final SpaceGauge gauge;
-    private final Checkpoints checkpoints;
-    private final IntPredicate compressedPools;
-
-    /** Groups of which a log entry was rejected. Later ones are too, so that no log has a gap. */
-    private final Set<PgId> withGap;
-
-    public WriteAdmission(
-            PayloadStore payloads,
-            SpaceGauge gauge,
-            Checkpoints checkpoints,
-            IntPredicate compressedPools,
-            Set<PgId> withGap) {
-        this.payloads = payloads;
-        this.gauge = gauge;
-        this.checkpoints = checkpoints;
-        this.compressedPools = compressedPools;
-        this.withGap = withGap;
-    }
 
     /**
      * May wait for a checkpoint if the write is the first of its commit.

@@ -137,7 +137,8 @@ final class PoolRules {
 
     static Result compress(Step step, ClusterCommand.CompressPool command) {
         Pool pool = step.pool(command.pool());
-        return step.applied(step.state().withPool(pool.withCompression(command.compression()), List.of()));
+        return step.applied(
+                step.state().withPool(pool.withCompression(command.compression()), List.of()));
     }
 
     /**

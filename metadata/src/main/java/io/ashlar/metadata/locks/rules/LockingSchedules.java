@@ -219,7 +219,8 @@ public final class LockingSchedules {
     private static boolean mayNeedMore(StateChange change, String schedule) {
         SnapshotSchedule former = change.before().schedules().get(schedule);
         SnapshotSchedule now = change.after().schedules().get(schedule);
-        return now != null && !now.withDoneMillis(0).equals(former == null ? null : former.withDoneMillis(0));
+        return now != null
+                && !now.withDoneMillis(0).equals(former == null ? null : former.withDoneMillis(0));
     }
 
     /** How many snapshots of each volume its locking schedules have at most. */

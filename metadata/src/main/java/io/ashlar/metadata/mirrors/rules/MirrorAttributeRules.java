@@ -83,7 +83,8 @@ final class MirrorAttributeRules {
             labels.keySet().retainAll(wanted.labels().keySet());
         }
         if (!labels.equals(volume.traits().labels())) {
-            edit.tryState(edit.state().withVolume(volume.withTraits(volume.traits().withLabels(labels))));
+            edit.tryState(
+                    edit.state().withVolume(volume.withTraits(volume.traits().withLabels(labels))));
         }
         boolean isLimited =
                 !wanted.limits().isNone() || (previous != null && !previous.limits().isNone());

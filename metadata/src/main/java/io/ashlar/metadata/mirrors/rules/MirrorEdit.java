@@ -208,7 +208,9 @@ final class MirrorEdit {
         ImportRecord running = new ImportRecord(stream, base == null ? 0 : base.layer(), true, 0);
         state =
                 state.withVolume(
-                                volume.withBytes(bytes).withTraits(volume.traits().withDurability(Durability.SYNC)))
+                                volume.withBytes(bytes)
+                                        .withTraits(
+                                                volume.traits().withDurability(Durability.SYNC)))
                         .withImports(state.imports().with(id, running));
     }
 

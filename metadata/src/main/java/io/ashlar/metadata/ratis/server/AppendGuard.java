@@ -30,14 +30,8 @@ import org.slf4j.LoggerFactory;
  * with one node, and the follower would never catch up. This class turns a false acknowledgement
  * into an inconsistency reply, which makes the leader resend the entries.
  */
-final class AppendGuard {
+record AppendGuard(RaftServer server) {
     private static final Logger LOG = LoggerFactory.getLogger(AppendGuard.class);
-
-    private final RaftServer server;
-
-    AppendGuard(RaftServer server) {
-        this.server = server;
-    }
 
     /** Checks the reply to an append, which may be a value or a future. */
     @Nullable Object check(AppendEntriesRequestProto request, @Nullable Object result) {

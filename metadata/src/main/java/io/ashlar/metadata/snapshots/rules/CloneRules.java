@@ -81,7 +81,8 @@ public final class CloneRules {
         Refusals.requireNoImport(step, source);
         List<LayerSpan> spans = source.layers().layers(source.id());
         Result created = create(step, draft, source, spans, source.bytes(), command.bytes());
-        return created.with(created.state().withVolume(source.withLayers(source.layers().opened())));
+        return created.with(
+                created.state().withVolume(source.withLayers(source.layers().opened())));
     }
 
     /**

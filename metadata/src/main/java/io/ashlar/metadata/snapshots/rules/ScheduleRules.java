@@ -45,7 +45,8 @@ final class ScheduleRules {
                 schedule.name(),
                 former == null
                         ? schedule
-                        : schedule.withDoneMillis(Math.max(schedule.doneMillis(), former.doneMillis())));
+                        : schedule.withDoneMillis(
+                                Math.max(schedule.doneMillis(), former.doneMillis())));
         return step.applied(state.withSchedules(Collections.unmodifiableSortedMap(all)));
     }
 

@@ -83,7 +83,8 @@ final class ImportRules {
         ImportBook ended = state.imports().ended(volume.id());
         if (command.snapshot().isEmpty()) {
             return step.applied(
-                    state.withVolume(volume.withLayers(volume.layers().opened())).withImports(ended));
+                    state.withVolume(volume.withLayers(volume.layers().opened()))
+                            .withImports(ended));
         }
         LayerChecks.checkSnapshotName(command.snapshot());
         LayerChecks.checkNewSnapshot(step, volume, command.snapshot(), 1);

@@ -37,7 +37,8 @@ public final class LabelRules {
         Rejection.requireValid(
                 "snapshot " + snapshot.name() + ": ",
                 problem(command.labels(), labels.size(), Limits.LABELS_PER_SNAPSHOT_MAX));
-        return step.applied(volume.withLayers(volume.layers().changed(snapshot.withLabels(labels))));
+        return step.applied(
+                volume.withLayers(volume.layers().changed(snapshot.withLabels(labels))));
     }
 
     /** Applies the creation and the labels, or neither. */

@@ -42,7 +42,9 @@ final class ReservationCommands {
             return step.applied(state, ReservationVerdict.NO_ROOM.code());
         }
         ControlState next =
-                after.equals(volume.reservations()) ? state : state.withVolume(volume.withReservations(after));
+                after.equals(volume.reservations())
+                        ? state
+                        : state.withVolume(volume.withReservations(after));
         if (step.isVersion3()) {
             if (!Shares.hasRoom(step, BoundedCollection.REGISTRATIONS, next)) {
                 return step.applied(state, ReservationVerdict.NO_ROOM.code());

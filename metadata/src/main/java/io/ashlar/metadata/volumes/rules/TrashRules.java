@@ -37,7 +37,8 @@ public final class TrashRules {
         LayerChecks.checkRemovable(step, volume);
         Trashed trashed = trashed(state, volume, command.millis());
         VolumeRecord hidden =
-                volume.withAnyHostLun(-1).withTraits(volume.traits().withTrashed(Optional.of(trashed)));
+                volume.withAnyHostLun(-1)
+                        .withTraits(volume.traits().withTrashed(Optional.of(trashed)));
         return step.applied(withoutMappings(state, volume).withVolume(hidden));
     }
 

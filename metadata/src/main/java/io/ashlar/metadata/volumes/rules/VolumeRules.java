@@ -73,7 +73,8 @@ public final class VolumeRules {
                     command.labels());
         }
         if (command.isForEveryHost()) {
-            return HostRules.mapCreatedToEvery(step, step.nested(command.withIsForEveryHost(false)));
+            return HostRules.mapCreatedToEvery(
+                    step, step.nested(command.withIsForEveryHost(false)));
         }
         if (command.durability() == Durability.REPLICATED) {
             return replicated(step.nested(command.withDurability(Durability.SYNC)));
@@ -132,7 +133,9 @@ public final class VolumeRules {
         VolumeRecord volume = created.state().volume(new VolumeId(created.value()));
         return created.with(
                 created.state()
-                        .withVolume(volume.withTraits(volume.traits().withDurability(Durability.REPLICATED))));
+                        .withVolume(
+                                volume.withTraits(
+                                        volume.traits().withDurability(Durability.REPLICATED))));
     }
 
     static Result resealKey(Step step, VolumeCommand.ResealVolumeKey command) {
@@ -256,7 +259,8 @@ public final class VolumeRules {
                         : volume.layers().frozen(command.keep(), volume.bytes(), command.millis());
         VolumeRecord smaller = volume.withBytes(command.bytes());
         return step.applied(
-                smaller.withLayers(next.onTopOf(smaller.within(volume.layers().layers(volume.id())))));
+                smaller.withLayers(
+                        next.onTopOf(smaller.within(volume.layers().layers(volume.id())))));
     }
 
     /**
@@ -273,7 +277,8 @@ public final class VolumeRules {
         Refusals.requireNoImport(step, volume);
         Refusals.requireNoMove(step, volume);
         return step.applied(
-                volume.withLayers(volume.layers().opened()).withTraits(volume.traits().withDurability(Durability.SYNC)));
+                volume.withLayers(volume.layers().opened())
+                        .withTraits(volume.traits().withDurability(Durability.SYNC)));
     }
 
     private static void checkShrink(

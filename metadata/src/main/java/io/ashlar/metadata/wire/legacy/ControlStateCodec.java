@@ -159,7 +159,7 @@ public final class ControlStateCodec {
                 volumes,
                 "reservations",
                 ControlStateCodec::hasReservations,
-                volume -> volume.with(ReservationCodec.readTable(in)));
+                volume -> volume.withReservations(ReservationCodec.readTable(in)));
         settings = settings.withExplicitAlua(Wire.readBoolean(in));
         SortedMap<String, HostGroup> hostGroups = HostGroupCodec.read(in, hosts.keySet(), mappings);
         Administration administration =

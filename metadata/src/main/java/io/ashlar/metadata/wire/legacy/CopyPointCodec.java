@@ -26,7 +26,6 @@ import java.util.TreeMap;
  */
 public final class CopyPointCodec {
     private static final int POINT_BYTES_MIN = LayersCodec.SNAPSHOT_BYTES_MIN + 3;
-    private static final int VOLUME_BYTES_MIN = 12 + POINT_BYTES_MIN;
 
     private CopyPointCodec() {}
 
@@ -64,25 +63,22 @@ public final class CopyPointCodec {
 
     /** Adds the copy points to {@code volumes}. */
     public static void read(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
-        for (int i = Fields.readStateCount(in, VOLUME_BYTES_MIN); i > 0; i--) {
-            VolumeId id = Fields.readVolume(in);
-            VolumeRecord volume = volumes.get(id);
-            if (volume == null) {
-                throw new WireFormatException("copy points of " + id + ", which is not there");
+        Fields.amendVolumes(in, volumes, "copy points", _ -> false, volume -> read(in, volume));
+    }
+
+    private static VolumeRecord read(ByteBuf in, VolumeRecord volume) {
+        TreeMap<Long, CopyPointRecord> points = new TreeMap<>();
+        for (int i = Fields.readStateCount(in, POINT_BYTES_MIN); i > 0; i--) {
+            SnapshotRecord contents = LayersCodec.readSnapshot(in);
+            CopyPointRecord point =
+                    new CopyPointRecord(contents, readKey(in), Wire.readBoolean(in));
+            if (contents.layer() >= volume.layer()
+                    || volume.layers().snapshots().containsKey(contents.layer())
+                    || points.put(contents.layer(), point) != null) {
+                throw new WireFormatException(
+                        volume.id() + " has a copy point of " + contents.layer());
             }
-            TreeMap<Long, CopyPointRecord> points = new TreeMap<>();
-            int count = Fields.readStateCount(in, POINT_BYTES_MIN);
-            for (int j = 0; j < count; j++) {
-                SnapshotRecord contents = LayersCodec.readSnapshot(in);
-                CopyPointRecord point =
-                        new CopyPointRecord(contents, readKey(in), Wire.readBoolean(in));
-                if (contents.layer() >= volume.layer()
-                        || volume.layers().snapshots().containsKey(contents.layer())
-                        || points.put(contents.layer(), point) != null) {
-                    throw new WireFormatException(id + " has a copy point of " + contents.layer());
-                }
-            }
-            volumes.put(id, volume.withLayers(volume.layers().with(points)));
         }
+        return volume.withLayers(volume.layers().with(points));
     }
 }

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.SortedMap;
 
 /**
  * Layers and snapshots of volumes, within a snapshot of the control state and within commands. Only
@@ -32,8 +32,6 @@ import java.util.TreeMap;
 public final class LayersCodec {
     private static final int SPAN_BYTES = 36;
     static final int SNAPSHOT_BYTES_MIN = 37;
-
-    private static final int VOLUME_BYTES_MIN = 22;
 
     private LayersCodec() {}
 
@@ -70,37 +68,27 @@ public final class LayersCodec {
 
     /** Adds the layers to {@code volumes}. */
     public static void read(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
+        Fields.amendVolumes(in, volumes, "layers", _ -> false, volume -> read(in, volume));
+    }
 
-        for (int i = Fields.readStateCount(in, VOLUME_BYTES_MIN); i > 0; i--) {
-            VolumeId id = Fields.readVolume(in);
-            VolumeRecord volume = volumes.get(id);
-            if (volume == null) {
-                throw new WireFormatException("layers of " + id + ", which is not there");
-            }
-            long since = Wire.readLong(in);
-            List<LayerSpan> below = readSpans(in);
-            int count = Fields.readStateCount(in, SNAPSHOT_BYTES_MIN);
-
-            TreeMap<Long, SnapshotRecord> snapshots = new TreeMap<>();
-            for (int j = 0; j < count; j++) {
-                SnapshotRecord snapshot = readSnapshot(in);
-                if (snapshot.layer() >= volume.layer()
-                        || snapshots.put(snapshot.layer(), snapshot) != null) {
-                    throw new WireFormatException(id + " has a snapshot of " + snapshot.layer());
-                }
-            }
-            if (since < 1 || since > volume.layer()) {
-                throw new WireFormatException(id + " since layer " + since);
-            }
-            volumes.put(
-                    id,
-                    volume.withLayers(
-                            new VolumeLayers(
-                                    volume.layer(),
-                                    since,
-                                    below,
-                                    Collections.unmodifiableSortedMap(snapshots))));
+    private static VolumeRecord read(ByteBuf in, VolumeRecord volume) {
+        long since = Wire.readLong(in);
+        List<LayerSpan> below = readSpans(in);
+        SortedMap<Long, SnapshotRecord> snapshots =
+                Collections.unmodifiableSortedMap(
+                        Fields.readKeyed(
+                                in,
+                                SNAPSHOT_BYTES_MIN,
+                                LayersCodec::readSnapshot,
+                                SnapshotRecord::layer));
+        if (!snapshots.isEmpty() && snapshots.lastKey() >= volume.layer()) {
+            throw new WireFormatException(
+                    volume.id() + " has a snapshot of " + snapshots.lastKey());
         }
+        if (since < 1 || since > volume.layer()) {
+            throw new WireFormatException(volume.id() + " since layer " + since);
+        }
+        return volume.withLayers(new VolumeLayers(volume.layer(), since, below, snapshots));
     }
 
     static SnapshotRecord readSnapshot(ByteBuf in) {

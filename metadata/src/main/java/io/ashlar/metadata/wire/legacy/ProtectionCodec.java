@@ -36,7 +36,7 @@ public final class ProtectionCodec {
                 "write protection",
                 ProtectionCodec::isKnown,
                 volume ->
-                        volume.with(
+                        volume.withReservations(
                                 volume.reservations().with(ReservationCodec.readProtection(in))));
     }
 

@@ -11,7 +11,6 @@ import io.ashlar.metadata.volumes.VolumeTraits;
 import io.ashlar.metadata.volumes.VolumeTraits.Trashed;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +71,17 @@ public final class TraitsCodec {
         }
     }
 
-public static List<AgeTrash.Part> readAged(ByteBuf in) { return Wire.readList(in, AgeTrash.VOLUMES_MAX, () -> new AgeTrash.Part(Fields.readVolume(in), Wire.readLong(in), readTrashMillis(in), readTrashMillis(in))); }
+    public static List<AgeTrash.Part> readAged(ByteBuf in) {
+        return Wire.readList(
+                in,
+                AgeTrash.VOLUMES_MAX,
+                () ->
+                        new AgeTrash.Part(
+                                Fields.readVolume(in),
+                                Wire.readLong(in),
+                                readTrashMillis(in),
+                                readTrashMillis(in)));
+    }
 
     public static void writeLabels(ByteBuf out, SortedMap<String, String> labels) {
         out.writeInt(labels.size());

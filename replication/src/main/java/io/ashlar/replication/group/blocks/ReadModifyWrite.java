@@ -14,16 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Read-modify-write at a primary: locks a range from before the read until the result is appended
  * to the log, so that no other write intervenes. Owned by the group's shard.
  */
-public final class ReadModifyWrite {
-    private final PgRules rules;
-    private final RangeLock gate;
-    private final LayeredReader seen;
-
-    public ReadModifyWrite(PgRules rules, RangeLock gate, LayeredReader seen) {
-        this.rules = rules;
-        this.gate = gate;
-        this.seen = seen;
-    }
+public record ReadModifyWrite(PgRules rules, RangeLock gate, LayeredReader seen) {
 
     /**
      * Locks and reads a range, and unlocks it when {@code then} returns.

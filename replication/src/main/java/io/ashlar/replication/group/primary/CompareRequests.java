@@ -25,16 +25,7 @@ import org.jspecify.annotations.Nullable;
  * entry to commit, which proves that the compared data was committed and that the term was still
  * current. A miscompare also appends an entry, with the contents found. Owned by the group's shard.
  */
-final class CompareRequests {
-    private final Primary primary;
-    private final PgRules rules;
-    private final ReadModifyWrite blocks;
-
-    CompareRequests(Primary primary, PgRules rules, ReadModifyWrite blocks) {
-        this.primary = primary;
-        this.rules = rules;
-        this.blocks = blocks;
-    }
+record CompareRequests(Primary primary, PgRules rules, ReadModifyWrite blocks) {
 
     /**
      * Executes the request once the block is unlocked.

@@ -19,14 +19,7 @@ import org.jspecify.annotations.Nullable;
  * write. An entry is appended even if no bit changed, which proves that the reply is based on
  * committed contents and a current term. Owned by the group's shard.
  */
-final class OrRequests {
-    private final Primary primary;
-    private final ReadModifyWrite blocks;
-
-    OrRequests(Primary primary, ReadModifyWrite blocks) {
-        this.primary = primary;
-        this.blocks = blocks;
-    }
+record OrRequests(Primary primary, ReadModifyWrite blocks) {
 
     /**
      * Executes the request once the blocks are unlocked. The caller has verified the data's
