@@ -79,9 +79,12 @@ final class NewerFormats {
                     "metadata",
                     "wire/legacy/CommandCodec",
                     new Edit(
-                            "writeByte(CREATE_HOST_GROUP)",
-                            "writeByte(%s ? 250 : CREATE_HOST_GROUP)".formatted(IS_NEW_GROUP)),
-                    new Edit("case CREATE_HOST_GROUP ->", "case CREATE_HOST_GROUP, 250 ->"));
+                            "default -> CommandVariants.write(",
+                            "case HostCommand.CreateHostGroup(var group) when %s -> Fields.writeText(out.writeByte(250), group); @"
+                                    .formatted(IS_NEW_GROUP)),
+                    new Edit(
+                            "default -> CommandVariants.read(",
+                            "case 250 -> new HostCommand.CreateHostGroup(Fields.readText(in)); @"));
 
     private static final Source SNAPSHOT =
             new Source(

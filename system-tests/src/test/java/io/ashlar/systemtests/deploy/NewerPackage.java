@@ -56,7 +56,7 @@ final class NewerPackage {
                                 JDK.resolve("javac"),
                                 "-proc:none",
                                 "-cp",
-                                lib + "/*",
+                                lib + "/*:" + Packages.HOME.resolve("codegen/target/classes"),
                                 "-d",
                                 classes));
         for (NewerFormats.Source source : NewerFormats.SOURCES) {
