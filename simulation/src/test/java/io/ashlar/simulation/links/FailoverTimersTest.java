@@ -133,6 +133,7 @@ final class FailoverTimersTest {
                         FenceRules.ALL,
                         SessionRules.ALL);
         SimulatedCluster cluster = new SimulatedCluster(seed, options, program, false);
+        // The pauses are those of the cluster; a host's own failure detection is left out.
         cluster.network().makeHostsPrompt();
         cluster.submit(new ClusterCommand.SetFailover(mode));
         cluster.world().runFor(4 * SECOND + seed * 17 * MILLI);
