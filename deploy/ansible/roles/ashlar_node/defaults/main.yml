@@ -18,6 +18,8 @@ ashlar_erase_devices: []
 ashlar_run_options: ""
 ashlar_drain_failing_disks: false
 ashlar_open_firewall: true
+ashlar_check: true
+ashlar_check_ignore: []
 ashlar_health_timeout: 3600
 ashlar_drain_timeout: 86400
 ashlar_restart_pause: 15

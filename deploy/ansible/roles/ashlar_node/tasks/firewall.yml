@@ -12,5 +12,5 @@
   changed_when: true
   when: ashlar_node_firewall.rc == 0 and item not in ashlar_node_firewall.stdout.split()
   vars:
-    ports: "{{ ['7460-7462', '7480'] + ([] if ashlar_witness | bool else ['3260', '4420', '8009']) }}"
+    ports: "{{ ['7460-7462', '7463', '7480'] + ([] if ashlar_witness | bool else ['3260', '4420', '8009']) }}"
     nbd: "{{ [ashlar_nbd_port | string] if ashlar_nbd_port | default(0) else [] }}"

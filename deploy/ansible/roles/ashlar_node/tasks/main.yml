@@ -52,6 +52,12 @@
   changed_when: true
   when: not ashlar_node_serving
 
+- name: Examine the servers of new nodes
+  ansible.builtin.include_tasks: check.yml
+  vars:
+    ashlar_node_examines_all: false
+  when: ashlar_node_any_new and ashlar_check | bool and not ansible_check_mode
+
 - name: Set up a new node
   ansible.builtin.include_tasks: setup.yml
   when: ashlar_node_any_new and not ansible_check_mode

@@ -1,13 +1,7 @@
 ---
 # Sets the facts that setup.yml needs. Changes nothing.
-- name: Look for nodes that are set up, also outside of --limit
-  ansible.builtin.stat:
-    path: /etc/ashlar/node.yaml
-  delegate_to: "{{ item }}"
-  loop: "{{ groups['ashlar_nodes'] }}"
-  register: ashlar_node_peers
-  ignore_unreachable: true
-  when: inventory_hostname == ansible_play_hosts[0]
+- name: Look for the other nodes
+  ansible.builtin.import_tasks: find_nodes.yml
 
 - name: Look for nodes that are running  # noqa: command-instead-of-module
   ansible.builtin.command: systemctl show --property ActiveState --value ashlar

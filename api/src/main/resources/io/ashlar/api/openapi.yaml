@@ -78,7 +78,7 @@ paths:
         `warnings` has a line for each unmuted health condition that the other fields do not show.
       x-ashlar-role: viewer
       x-ashlar-projects: true
-      x-ashlar-verbs: [status, volume show]
+      x-ashlar-verbs: [status, volume show, bench]
       responses:
         '200': {description: The cluster, content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}}
         default: {$ref: '#/components/responses/Failure'}
@@ -230,7 +230,7 @@ paths:
         sample per minute at first, and later one per hour, for three weeks; a forecast needs at
         least ten samples.
       x-ashlar-role: viewer
-      x-ashlar-verbs: [capacity]
+      x-ashlar-verbs: [capacity, bench]
       parameters: [{name: lose, in: query, description: A node whose loss to simulate, schema: {type: integer}}]
       responses:
         '200': {description: The capacity, content: {application/json: {schema: {$ref: '#/components/schemas/Capacity'}}}}
@@ -311,7 +311,7 @@ paths:
       tags: [nodes]
       summary: One node.
       x-ashlar-role: viewer
-      x-ashlar-verbs: [node show]
+      x-ashlar-verbs: [node show, bench]
       responses:
         '200': {description: The node, content: {application/json: {schema: {$ref: '#/components/schemas/Node'}}}}
         default: {$ref: '#/components/responses/Failure'}
@@ -794,7 +794,7 @@ paths:
       x-ashlar-audit: created volume {name}
       x-ashlar-role: operator
       x-ashlar-projects: true
-      x-ashlar-verbs: [volume create]
+      x-ashlar-verbs: [volume create, bench]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateVolume'}}}}
       responses:
         '200': {description: 'With existOk: the volume that existed', content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
@@ -812,7 +812,7 @@ paths:
         has ever registered.
       x-ashlar-role: viewer
       x-ashlar-projects: true
-      x-ashlar-verbs: [volume show, volume export, volume import, volume delete]
+      x-ashlar-verbs: [volume show, volume export, volume import, volume delete, bench]
       responses:
         '200': {description: The volume, content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
         default: {$ref: '#/components/responses/Failure'}
@@ -848,7 +848,7 @@ paths:
       x-ashlar-audit: deleted volume {volume}
       x-ashlar-role: operator
       x-ashlar-projects: true
-      x-ashlar-verbs: [volume delete]
+      x-ashlar-verbs: [volume delete, bench]
       responses:
         '204': {description: Deleted}
         default: {$ref: '#/components/responses/Failure'}
@@ -1165,7 +1165,7 @@ paths:
         changes. A command counts once, regardless of its length; refused commands do not count.
       x-ashlar-role: viewer
       x-ashlar-projects: true
-      x-ashlar-verbs: []
+      x-ashlar-verbs: [bench]
       responses:
         '200': {description: Statistics for the requested interval, content: {application/json: {schema: {$ref: '#/components/schemas/VolumeActivity'}}}}
         default: {$ref: '#/components/responses/Failure'}
@@ -2004,7 +2004,7 @@ paths:
       x-ashlar-audit: added host {name}
       x-ashlar-role: operator
       x-ashlar-projects: true
-      x-ashlar-verbs: [host create]
+      x-ashlar-verbs: [host create, bench]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateHost'}}}}
       responses:
         '201': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
@@ -2031,7 +2031,7 @@ paths:
       x-ashlar-audit: deleted host {host}
       x-ashlar-role: operator
       x-ashlar-projects: true
-      x-ashlar-verbs: [host delete]
+      x-ashlar-verbs: [host delete, bench]
       responses:
         '204': {description: The node is removed}
         default: {$ref: '#/components/responses/Failure'}
@@ -2348,7 +2348,7 @@ paths:
       x-ashlar-audit: mapped volume {volume} to host {host}
       x-ashlar-role: operator
       x-ashlar-projects: true
-      x-ashlar-verbs: [volume map]
+      x-ashlar-verbs: [volume map, bench]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MapVolume'}}}}
       responses:
         '200': {description: The mapping, content: {application/json: {schema: {$ref: '#/components/schemas/Mapping'}}}}

@@ -5,6 +5,8 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.access.LockCommand;
 import io.ashlar.cli.access.SsoCommand;
 import io.ashlar.cli.backup.BackupCommand;
+import io.ashlar.cli.bench.BenchCommand;
+import io.ashlar.cli.check.CheckCommand;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.client.SnapshotName;
 import io.ashlar.cli.commands.ApiCommand;
@@ -100,6 +102,8 @@ public final class Main implements Runnable {
                             Map.entry("notify", NotifyCommand.class),
                             Map.entry("support-bundle", SupportBundleCommand.class),
                             Map.entry("top", TopCommand.class),
+                            Map.entry("check", CheckCommand.class),
+                            Map.entry("bench", BenchCommand.class),
                             Map.entry("dev", DevCommand.class)));
 
     @Spec private CommandSpec spec;

@@ -199,12 +199,11 @@ class ContractTest {
                         .map(line -> line.strip().replace("%%", "%"));
         return Stream.concat(Examples.all().stream(), inHelp)
                 .distinct()
-                // These act on this machine; SetupTest, PackageIT, SecureClusterIT, RecoveryIT and
-                // BackupIT
-                // run them.
+                // These act on this machine or need a whole cluster; SetupTest, PackageIT,
+                // SecureClusterIT, RecoveryIT, BackupIT, CheckIT and BenchIT run them.
                 .filter(line ->
                         !line.matches(
-                                "ashlar (dev|backup extract|key create|log(in|out)|cluster (init|secure)|node (join|rejoin|enroll|run)|recovery (survey|start)).*"));
+                                "ashlar (dev|check|bench|backup extract|key create|log(in|out)|cluster (init|secure)|node (join|rejoin|enroll|run)|recovery (survey|start)).*"));
     }
 
     /** Protects people and programs: what an example sends is what the contract takes. */

@@ -298,7 +298,7 @@ public final class ClusterClient {
 
     private static CliException refusal(Response response) {
         return response.failure()
-                .map(CliException::refused)
+                .map(failure -> CliException.refused(failure, response.status()))
                 .orElseGet(() ->
                         CliException.failed(
                                 "%s answered %s, which is not an Ashlar response; check the address"

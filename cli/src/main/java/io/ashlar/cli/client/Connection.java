@@ -1,30 +1,20 @@
 package io.ashlar.cli.client;
 
 import io.ashlar.api.Call;
-import io.ashlar.cli.common.Invocation;
 import io.ashlar.cli.common.TimeSpan;
-import io.ashlar.cli.common.Yaml;
 import io.ashlar.common.ByteSize;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Stack;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.JsonNode;
 
 /** The options of every command that calls the API. */
-public class Connection extends Invocation {
-    public enum Output {
-        table,
-        json,
-        yaml
-    }
-
+public class Connection extends FormattedOutput {
     @Option(
             names = "--api",
             paramLabel = "URL",
@@ -57,12 +47,6 @@ public class Connection extends Invocation {
         }
     }
 
-    @Option(
-            names = {"-o", "--output"},
-            paramLabel = "FORMAT",
-            description = "Output format: table (default), json or yaml.")
-    private Output output = Output.table;
-
     public ClusterClient client() {
         if (local == null) {
             return Target.client(api);
@@ -71,14 +55,6 @@ public class Connection extends Invocation {
             throw usage("--local and --api exclude each other; leave one out");
         }
         return Target.local(local);
-    }
-
-    public boolean isForPeople() {
-        return output == Output.table;
-    }
-
-    public Output output() {
-        return output;
     }
 
     /** Sends the call, and returns its result. */
@@ -101,16 +77,6 @@ public class Connection extends Invocation {
 
     public <T> void print(Reply<T> reply, Function<T, String> forPeople) {
         print(reply.json(), () -> forPeople.apply(reply.value()));
-    }
-
-    /** Prints the response as JSON or YAML, or the caller's text. */
-    public void print(JsonNode json, Supplier<String> forPeople) {
-        write(
-                switch (output) {
-                    case table -> forPeople.get();
-                    case json -> ClusterClient.pretty(json) + "\n";
-                    case yaml -> Yaml.of(json);
-                });
     }
 
     public long seconds(String text) {

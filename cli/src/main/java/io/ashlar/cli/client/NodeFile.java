@@ -1,6 +1,8 @@
 package io.ashlar.cli.client;
 
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.NodePort;
+import io.ashlar.common.HostPort;
 import io.ashlar.common.Reason;
 import io.ashlar.common.files.SavedText;
 import io.ashlar.security.ClusterTrust;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -206,10 +209,42 @@ public final class NodeFile {
         return Files.exists(own) && Files.isSameFile(own, keyFile);
     }
 
+    /** The addresses that are configured for a port; the node's defaults are added. */
+    public List<HostPort> addresses(NodePort port) {
+        JsonNode value = root.path("addresses").path(port.key());
+        if (port == NodePort.NBD) {
+            int number = root.path("nbdPort").asInt(0);
+            return number == 0 ? List.of() : List.of(new HostPort(apiHost(), number));
+        }
+        if (port == NodePort.NVME_DISCOVERY && value.isMissingNode()) {
+            return addresses(NodePort.NVME).stream()
+                    .map(portal -> new HostPort(portal.host(), port.number()))
+                    .distinct()
+                    .toList();
+        }
+        try {
+            return (value.isArray() ? value.valueStream() : Stream.of(value))
+                    .filter(JsonNode::isString)
+                    .map(each -> HostPort.parse(each.asString().strip(), port.number()))
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            throw CliException.failed(file + ": addresses." + port.key() + ": " + e.getMessage());
+        }
+    }
+
     /** Empty if they are malformed. */
     public List<Path> dataDirectories() {
+        return paths("dataDirectories");
+    }
+
+    /** Empty if they are malformed. */
+    public List<Path> indexDirectories() {
+        return paths("indexDirectories").stream().distinct().toList();
+    }
+
+    private List<Path> paths(String key) {
         try {
-            return root.path("dataDirectories")
+            return root.path(key)
                     .valueStream()
                     .filter(JsonNode::isString)
                     .map(each -> file.resolveSibling(each.asString()))

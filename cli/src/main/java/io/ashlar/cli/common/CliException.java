@@ -19,22 +19,30 @@ public final class CliException extends RuntimeException {
 
     private final String apiCode;
 
-    private CliException(int exitCode, String message, String apiCode) {
+    /** Of a node's refusal; otherwise 0. */
+    private final int httpStatus;
+
+    private CliException(int exitCode, String message) {
+        this(exitCode, message, "", 0);
+    }
+
+    private CliException(int exitCode, String message, String apiCode, int httpStatus) {
         super(message);
+        this.httpStatus = httpStatus;
         this.apiCode = apiCode;
         this.exitCode = exitCode;
     }
 
     public static CliException failed(String message) {
-        return new CliException(EXIT_FAILED, message, "");
+        return new CliException(EXIT_FAILED, message);
     }
 
     public static CliException usage(String message) {
-        return new CliException(EXIT_USAGE, message, "");
+        return new CliException(EXIT_USAGE, message);
     }
 
     public static CliException unreachable(String message) {
-        return new CliException(EXIT_UNREACHABLE, message, "");
+        return new CliException(EXIT_UNREACHABLE, message);
     }
 
     public int exitCode() {
@@ -42,9 +50,17 @@ public final class CliException extends RuntimeException {
     }
 
     /** A node has refused a request. */
-    public static CliException refused(Schemas.Failure failure) {
+    public static CliException refused(Schemas.Failure failure, int httpStatus) {
         return new CliException(
-                EXIT_FAILED, failure.message() + "; " + failure.remedy(), failure.code());
+                EXIT_FAILED,
+                failure.message() + "; " + failure.remedy(),
+                failure.code(),
+                httpStatus);
+    }
+
+    /** Whether a node has refused the request and changed nothing, and a retry would not help. */
+    public boolean isFinalRefusal() {
+        return httpStatus / 100 == 4 && !hasApiCode("stale");
     }
 
     public boolean hasApiCode(String code) {

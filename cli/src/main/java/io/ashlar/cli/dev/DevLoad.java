@@ -2,11 +2,10 @@ package io.ashlar.cli.dev;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
+import io.ashlar.cli.bench.ScratchVolume;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.load.Initiator;
-import io.ashlar.common.load.IscsiInitiator;
-import io.ashlar.common.load.NvmeInitiator;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Arrays;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class DevLoad {
 
     /** A chunk in each placement group of the first pool. */
-    private static final String SIZE = "256MiB";
+    private static final long BYTES = 256 << 20;
 
     private static final int SMALL = 4 << 10;
     private static final int LARGE = 256 << 10;
@@ -28,12 +27,6 @@ final class DevLoad {
     private final ClusterClient client;
     private final PrintWriter out;
     private final boolean isNvme;
-
-    /** A temporary volume, so that no user data is overwritten. */
-    private final String volume = "dev-load-" + ProcessHandle.current().pid();
-
-    /** Set when the process exits and deletes the volume. */
-    private volatile boolean isOver;
 
     /**
      * @param isNvme NVMe/TCP instead of iSCSI
@@ -46,78 +39,46 @@ final class DevLoad {
     }
 
     /**
-     * Creates the volume and runs the workloads. A shutdown hook deletes the volume.
+     * Runs the workloads on a scratch volume.
      *
      * @param wanted the node that is to own the volume; null for any
      * @param seconds per workload
      */
     void run(@Nullable DevNode wanted, int seconds) {
-        Schemas.Volume made = make();
-        int owner = made.owner();
-        if (wanted != null && wanted.number() != owner) {
-            owner = wanted.number();
-            client.send(Api.moveVolume(volume, new Schemas.MoveVolume(owner)));
+        try (var volume = new ScratchVolume(client, isNvme, out::println)) {
+            volume.create(Schemas.CreateVolume.builder().bytes(BYTES));
+            int owner = client.call(Api.showVolume(volume.name())).owner();
+            if (wanted != null && wanted.number() != owner) {
+                owner = wanted.number();
+                client.send(Api.moveVolume(volume.name(), new Schemas.MoveVolume(owner)));
+            }
+            if (isNvme && !cluster.node(owner).servesNvme()) {
+                throw CliException.failed(
+                        "node "
+                                + owner
+                                + " was started without NVMe/TCP; free its ports and restart it");
+            }
+            runAll(volume, seconds);
         }
-        if (isNvme && !cluster.node(owner).servesNvme()) {
-            throw CliException.failed(
-                    "node "
-                            + owner
-                            + " was started without NVMe/TCP; free its ports and restart it");
-        }
-        try (Initiator host = attach(made, owner)) {
+    }
+
+    private void runAll(ScratchVolume volume, int seconds) {
+        ScratchVolume.Session session = volume.attach();
+        Initiator host = session.initiator();
+        try {
             long nanos = TimeUnit.SECONDS.toNanos(seconds);
-            run(host, new Initiator.Load(100, SMALL, 1, false, made.bytes()), nanos);
-            run(host, new Initiator.Load(100, SMALL, 32, false, made.bytes()), nanos);
-            int pieces = run(host, new Initiator.Load(100, LARGE, 8, true, made.bytes()), nanos);
+            run(host, new Initiator.Load(100, SMALL, 1, false, BYTES), nanos);
+            run(host, new Initiator.Load(100, SMALL, 32, false, BYTES), nanos);
+            int pieces = run(host, new Initiator.Load(100, LARGE, 8, true, BYTES), nanos);
             // Read only what was written: unallocated blocks need no disk I/O.
-            long written = Math.min((long) pieces * LARGE, made.bytes());
+            long written = Math.min((long) pieces * LARGE, BYTES);
             run(host, new Initiator.Load(0, SMALL, 1, false, written), nanos);
             run(host, new Initiator.Load(0, SMALL, 32, false, written), nanos);
             run(host, new Initiator.Load(0, LARGE, 8, true, written), nanos);
             run(host, new Initiator.Load(30, SMALL, 16, false, written), nanos);
         } catch (IOException e) {
-            if (isOver) {
-                return;
-            }
-            throw CliException.failed("the load on node " + owner + " ended: " + e.getMessage());
+            throw volume.failure(session.node(), e);
         }
-    }
-
-    private Schemas.Volume make() {
-        var wanted = Schemas.CreateVolume.builder().name(volume).size(SIZE).anyHost(true).build();
-        client.send(Api.createVolume(wanted));
-        Runtime.getRuntime().addShutdownHook(new Thread(this::delete));
-        return client.call(Api.showVolume(volume));
-    }
-
-    private void delete() {
-        isOver = true;
-        try {
-            client.send(Api.deleteVolume(volume, true, false, false));
-        } catch (CliException e) {
-            out.printf("volume %s is still there: %s%n", volume, e.getMessage());
-        }
-    }
-
-    private Initiator attach(Schemas.Volume made, int node) throws IOException {
-        DevSettings settings = cluster.settings();
-        String target = client.send(Api.showStatus()).json().path("target").asString();
-        if (isNvme) {
-            return NvmeInitiator.connect(
-                    settings.socket(node, DevSettings.NVME_PORT),
-                    target.replaceFirst("^iqn", "nqn"),
-                    Math.toIntExact(made.id()),
-                    made.logicalBlockBytes());
-        }
-        Integer lun = made.anyHostLun();
-        if (lun == null) {
-            throw new IOException("no host sees volume " + volume + " any more");
-        }
-        return new IscsiInitiator(
-                settings.socket(node, DevSettings.ISCSI_PORT),
-                target,
-                lun,
-                made.logicalBlockBytes());
     }
 
     /** Runs one workload and prints its figures; returns the number of commands. */

@@ -14,7 +14,7 @@ import java.util.Optional;
  *
  * @param wantedBytes the size that the disks need @param bytes the size that fits the memory
  */
-record HeapSize(long wantedBytes, long bytes) {
+public record HeapSize(long wantedBytes, long bytes) {
     private static final long MIB = 1 << 20;
     private static final long TIB = 1L << 40;
     private static final long BASE_BYTES = 2048 * MIB;
@@ -22,7 +22,7 @@ record HeapSize(long wantedBytes, long bytes) {
     private static final long BYTES_MIN = 512 * MIB;
 
     /** Leaves at least half of the memory to RocksDB, network buffers and the page cache. */
-    static HeapSize of(long diskBytes, long memoryBytes) {
+    public static HeapSize of(long diskBytes, long memoryBytes) {
         long wanted = BASE_BYTES + Math.ceilDiv(diskBytes, TIB / BYTES_PER_TIB * MIB) * MIB;
         return new HeapSize(wanted, Math.max(BYTES_MIN, Math.min(wanted, memoryBytes / 2)));
     }
@@ -46,7 +46,7 @@ record HeapSize(long wantedBytes, long bytes) {
         return bytes / MIB + "m";
     }
 
-    Optional<String> warning() {
+    public Optional<String> warning() {
         if (bytes >= wantedBytes) {
             return Optional.empty();
         }

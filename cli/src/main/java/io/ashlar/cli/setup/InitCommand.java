@@ -2,6 +2,8 @@ package io.ashlar.cli.setup;
 
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Invocation;
+import io.ashlar.cli.common.IpAddress;
+import io.ashlar.cli.common.NodePort;
 import io.ashlar.common.crypt.KeyFile;
 import io.ashlar.common.crypt.KeyFileException;
 import io.ashlar.security.CertificateAuthority;
@@ -40,7 +42,7 @@ public final class InitCommand implements Runnable {
             paramLabel = "IP",
             split = ",",
             required = true,
-            converter = SetupOptions.IpAddress.class,
+            converter = IpAddress.class,
             description =
                     "The addresses of the 3, 5 or 7 first nodes, this one included; they get the"
                             + " ids 1, 2, 3 and so on. One alone makes a cluster without redundancy.")
@@ -66,8 +68,7 @@ public final class InitCommand implements Runnable {
                     "--voters does not include " + options.address.getHostAddress() + "; add it");
         }
         SortedMap<Integer, String> raft = new TreeMap<>();
-        voters.forEach(
-                voter -> raft.put(raft.size() + 1, options.at(voter, SetupOptions.RAFT_PORT)));
+        voters.forEach(voter -> raft.put(raft.size() + 1, options.at(voter, NodePort.RAFT)));
         int node = voters.indexOf(options.address) + 1;
         NodeSetup setup = new NodeSetup(options, invocation);
         var membership = new NodeSetup.Membership(UUID.randomUUID().toString(), node, raft);

@@ -8,6 +8,7 @@ import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.NodeFile;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Invocation;
+import io.ashlar.cli.common.NodePort;
 import io.ashlar.common.Build;
 import io.ashlar.common.Reason;
 import io.ashlar.common.files.DurableFile;
@@ -53,8 +54,7 @@ public final class JoinCommand implements Runnable {
 
     @Override
     public void run() {
-        IdChoice choice =
-                new IdChoice(options.at(options.address, SetupOptions.RAFT_PORT), wantedId, false);
+        IdChoice choice = new IdChoice(options.at(options.address, NodePort.RAFT), wantedId, false);
         source.check(invocation);
         join(new NodeSetup(options, invocation), options, source, choice);
     }

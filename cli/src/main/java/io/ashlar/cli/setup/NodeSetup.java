@@ -3,6 +3,7 @@ package io.ashlar.cli.setup;
 import io.ashlar.cli.client.NodeFile;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Invocation;
+import io.ashlar.cli.common.NodePort;
 import io.ashlar.common.Reason;
 import io.ashlar.common.files.DurableFile;
 import io.ashlar.security.TlsDirectory;
@@ -134,10 +135,10 @@ final class NodeSetup {
         if (!options.isWitness) {
             addPortals(lines);
         }
-        lines.add("  data: " + quoted(options.at(own, 7460)));
-        lines.add("  liveness: " + quoted(options.at(own, 7461)));
-        lines.add("  raft: " + quoted(options.at(own, SetupOptions.RAFT_PORT)));
-        lines.add("  api: " + quoted(options.at(own, SetupOptions.API_PORT)));
+        lines.add("  data: " + quoted(options.at(own, NodePort.DATA)));
+        lines.add("  liveness: " + quoted(options.at(own, NodePort.LIVENESS)));
+        lines.add("  raft: " + quoted(options.at(own, NodePort.RAFT)));
+        lines.add("  api: " + quoted(options.at(own, NodePort.API)));
         lines.add("voters:");
         membership.voters.forEach(
                 (node, raft) -> lines.add("  - {node: " + node + ", raft: " + quoted(raft) + "}"));
@@ -157,11 +158,13 @@ final class NodeSetup {
     }
 
     private void addPortals(List<String> lines) {
-        lines.add("  iscsi: " + portals(3260));
-        lines.add("  nvme: " + portals(4420));
-        lines.add("  nvmeDiscovery: " + portals(8009));
+        lines.add("  iscsi: " + portals(NodePort.ISCSI));
+        lines.add("  nvme: " + portals(NodePort.NVME));
+        lines.add("  nvmeDiscovery: " + portals(NodePort.NVME_DISCOVERY));
         if (!options.rdmaAddresses.isEmpty()) {
-            lines.add("  nvmeRdma: " + oneOrList(options.portals(options.rdmaAddresses, 4420)));
+            lines.add(
+                    "  nvmeRdma: "
+                            + oneOrList(options.portals(options.rdmaAddresses, NodePort.NVME)));
         }
     }
 
@@ -192,7 +195,7 @@ final class NodeSetup {
         return isSecure ? "{directory: " + TlsFiles.DIRECTORY + encryption + "}" : "none";
     }
 
-    private String portals(int port) {
+    private String portals(NodePort port) {
         return oneOrList(options.portals(port));
     }
 

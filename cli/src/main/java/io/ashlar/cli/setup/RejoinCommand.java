@@ -3,6 +3,7 @@ package io.ashlar.cli.setup;
 import io.ashlar.cli.client.NodeFile;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Invocation;
+import io.ashlar.cli.common.NodePort;
 import io.ashlar.common.Reason;
 import io.ashlar.common.files.DurableFile;
 import java.io.IOException;
@@ -65,8 +66,7 @@ public final class RejoinCommand implements Runnable {
             markConfigured(marker);
         } else if (given.contains("--address") && (given.contains("--data") || options.isWitness)) {
             source.check(invocation);
-            var choice =
-                    new IdChoice(options.at(options.address, SetupOptions.RAFT_PORT), id, true);
+            var choice = new IdChoice(options.at(options.address, NodePort.RAFT), id, true);
             NodeSetup setup =
                     new NodeSetup(
                             options, invocation, Optional.of(metadata -> mark(metadata, marker)));

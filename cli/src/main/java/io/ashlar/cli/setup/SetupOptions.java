@@ -2,6 +2,8 @@ package io.ashlar.cli.setup;
 
 import io.ashlar.cli.client.NodeFile;
 import io.ashlar.cli.common.Invocation;
+import io.ashlar.cli.common.IpAddress;
+import io.ashlar.cli.common.NodePort;
 import io.ashlar.common.HostPort;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
@@ -11,31 +13,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /**
  * The options that describe this machine, for {@code cluster init}, {@code node join} and {@code
  * node rejoin}.
  */
 abstract sealed class SetupOptions {
-    static final int RAFT_PORT = 7462;
-    static final int API_PORT = 7480;
-
-    /** Accepts only IP literals, because nodes do not resolve names. */
-    static final class IpAddress implements ITypeConverter<InetAddress> {
-        @Override
-        public InetAddress convert(String text) {
-            try {
-                return InetAddress.ofLiteral(text.strip());
-            } catch (IllegalArgumentException e) {
-                throw new TypeConversionException(
-                        "'" + text + "' is not an IP address; write one such as 192.0.2.1");
-            }
-        }
-    }
-
     /** A new node needs an address and disks. */
     static final class OfNewNode extends SetupOptions {
         @Option(
@@ -158,21 +142,21 @@ abstract sealed class SetupOptions {
     boolean isDryRun;
 
     /** ADDRESS:PORT for each host address, IPv6 in the short form that hosts display. */
-    List<String> portals(int port) {
+    List<String> portals(NodePort port) {
         return portals(hostAddresses.isEmpty() ? List.of(address) : hostAddresses, port);
     }
 
-    List<String> portals(List<InetAddress> addresses, int port) {
+    List<String> portals(List<InetAddress> addresses, NodePort port) {
         return addresses.stream()
                 .map(host ->
                         NetUtil.toSocketAddressString(
-                                NetUtil.toAddressString(host), port + portOffset))
+                                NetUtil.toAddressString(host), port.number() + portOffset))
                 .toList();
     }
 
     /** ADDRESS:PORT, with the port offset. */
-    String at(InetAddress host, int port) {
-        return new HostPort(host.getHostAddress(), port + portOffset).toString();
+    String at(InetAddress host, NodePort port) {
+        return new HostPort(host.getHostAddress(), port.number() + portOffset).toString();
     }
 
     /** A server needs disks, and a witness cannot have any. */

@@ -32,7 +32,7 @@ public final class StagesTable {
     }
 
     /** Adds a column for the latency of each stage, with this many decimal places. */
-    static <T> void addStages(Table<T> table, Function<T, Stages> stages, int places) {
+    public static <T> void addStages(Table<T> table, Function<T, Stages> stages, int places) {
         BiConsumer<String, ToDoubleFunction<Stages>> add =
                 (heading, millis) ->
                         table.column(

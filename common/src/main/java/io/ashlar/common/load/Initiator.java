@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Runs workloads on one volume, over the protocol of a subclass. Not thread-safe. */
 public abstract class Initiator implements AutoCloseable {
@@ -39,8 +40,15 @@ public abstract class Initiator implements AutoCloseable {
 
     private final SplittableRandom random = new SplittableRandom(1);
 
+    private final AtomicLong completed = new AtomicLong();
+
     Initiator() {
         random.nextBytes(payload);
+    }
+
+    /** The number of completed commands of all workloads. Thread-safe. */
+    public final long completed() {
+        return completed.get();
     }
 
     /** Whether the target accepts another command. */
@@ -67,6 +75,11 @@ public abstract class Initiator implements AutoCloseable {
      * @return each command's latency in nanoseconds, in completion order
      */
     public final long[] run(Load load, long nanos) throws IOException {
+        return run(load, nanos, Long.MAX_VALUE);
+    }
+
+    /** Like {@link #run(Load, long)}, but also ends after a number of commands. */
+    public final long[] run(Load load, long nanos, long commandsMax) throws IOException {
         Task[] tasks = new Task[load.depth];
         long[] took = new long[1 << 12];
         int ended = 0;
@@ -76,7 +89,7 @@ public abstract class Initiator implements AutoCloseable {
         long end = System.nanoTime() + nanos;
         while (true) {
             for (int tag = 0; tag < tasks.length && System.nanoTime() - end < 0; tag++) {
-                if (tasks[tag] == null && maySend()) {
+                if (tasks[tag] == null && started < commandsMax && maySend()) {
                     long place = load.inOrder ? started % places : random.nextLong(places);
                     boolean isWrite = random.nextInt(100) < load.writePercent;
                     tasks[tag] =
@@ -96,6 +109,7 @@ public abstract class Initiator implements AutoCloseable {
                 took[ended++] = System.nanoTime() - tasks[tag].beganNanos;
                 tasks[tag] = null;
                 underWay--;
+                completed.lazySet(completed.get() + 1);
             }
         }
     }

@@ -19,14 +19,13 @@ import java.util.Map;
  * CHAP and no digests. It negotiates the same parameters as a kernel initiator. Not thread-safe.
  */
 public final class IscsiInitiator extends Initiator {
-    private static final String NAME = "iqn.2026-11.io.ashlar:dev-load";
-
     /** An ISID of the random type; two more bytes distinguish processes. */
     private static final int ISID = 0x8041_5348;
 
     private static final int BHS_BYTES = 48;
     private static final int FINAL = 0x80;
     private static final int IMMEDIATE = 0x40;
+    private static final int FLAT_ADDRESSING = 0x4000;
 
     private static final int NOP_OUT = 0x00;
     private static final int SCSI_COMMAND = 0x01;
@@ -68,7 +67,7 @@ public final class IscsiInitiator extends Initiator {
     private final Socket socket = new Socket();
     private final DataInputStream in;
     private final OutputStream out;
-    private final int lun;
+    private final short lun;
     private final int blockBytes;
 
     /** The basic header that was read last, and the one that is being written. */
@@ -87,12 +86,14 @@ public final class IscsiInitiator extends Initiator {
     /**
      * Connects and logs in.
      *
-     * @param lun below 256
+     * @param name this initiator's
+     * @param lun at most 16,383
      * @param blockBytes a logical block of the volume
      */
-    public IscsiInitiator(InetSocketAddress portal, String target, int lun, int blockBytes)
+    public IscsiInitiator(
+            InetSocketAddress portal, String name, String target, int lun, int blockBytes)
             throws IOException {
-        this.lun = lun;
+        this.lun = (short) (lun < 256 ? lun : FLAT_ADDRESSING | lun);
         this.blockBytes = blockBytes;
         try {
             socket.connect(portal, TIMEOUT_MILLIS);
@@ -100,18 +101,18 @@ public final class IscsiInitiator extends Initiator {
             socket.setSoTimeout(TIMEOUT_MILLIS);
             in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1 << 16));
             out = new BufferedOutputStream(socket.getOutputStream(), 1 << 16);
-            logIn(target);
+            logIn(name, target);
         } catch (IOException e) {
             socket.close();
             throw e;
         }
     }
 
-    private void logIn(String target) throws IOException {
+    private void logIn(String name, String target) throws IOException {
         Map<String, String> identity =
                 Map.of(
                         "InitiatorName",
-                        NAME,
+                        name,
                         "TargetName",
                         target,
                         "SessionType",
@@ -257,7 +258,7 @@ public final class IscsiInitiator extends Initiator {
 
     private void begin(int opcode, int flags) {
         Arrays.fill(outgoing.array(), (byte) 0);
-        outgoing.put(0, (byte) opcode).put(1, (byte) flags).put(9, (byte) lun);
+        outgoing.put(0, (byte) opcode).put(1, (byte) flags).putShort(8, lun);
     }
 
     private void send(byte[] from, int offset, int bytes) throws IOException {

@@ -11,7 +11,6 @@ import java.util.Locale;
  * authentication or keep-alive. Not thread-safe.
  */
 public final class NvmeInitiator extends Initiator {
-    private static final String NAME = "nqn.2026-11.io.ashlar:dev-load";
     private static final byte[] NO_DATA = {};
 
     private static final int WRITE = 0x01;
@@ -46,19 +45,20 @@ public final class NvmeInitiator extends Initiator {
     /**
      * Creates and enables a controller.
      *
+     * @param name this host's NQN
      * @param blockBytes a logical block of the volume
      */
     public static NvmeInitiator connect(
-            InetSocketAddress portal, String subsystem, int namespace, int blockBytes)
+            InetSocketAddress portal, String name, String subsystem, int namespace, int blockBytes)
             throws IOException {
         NvmeQueue admin = new NvmeQueue(portal);
         NvmeQueue io = null;
         try {
-            int controller = connect(admin, 0, subsystem, ANY_CONTROLLER);
+            int controller = connect(admin, 0, name, subsystem, ANY_CONTROLLER);
             ByteBuffer enable = NvmeQueue.entry(FABRICS).put(4, (byte) PROPERTY_SET);
             execute(admin, enable.putInt(44, CONFIGURATION).putInt(48, ENABLED), NO_DATA);
             io = new NvmeQueue(portal);
-            connect(io, 1, subsystem, controller);
+            connect(io, 1, name, subsystem, controller);
             return new NvmeInitiator(admin, io, namespace, blockBytes);
         } catch (IOException e) {
             admin.close();
@@ -70,12 +70,13 @@ public final class NvmeInitiator extends Initiator {
     }
 
     /** Returns the controller's id. */
-    private static int connect(NvmeQueue queue, int id, String subsystem, int controller)
+    private static int connect(
+            NvmeQueue queue, int id, String name, String subsystem, int controller)
             throws IOException {
         ByteBuffer data = NvmeQueue.buffer(CONNECT_BYTES);
         data.putLong(0, ProcessHandle.current().pid()).putShort(16, (short) controller);
         data.put(256, subsystem.getBytes(StandardCharsets.UTF_8));
-        data.put(512, NAME.getBytes(StandardCharsets.UTF_8));
+        data.put(512, name.getBytes(StandardCharsets.UTF_8));
         ByteBuffer entry = NvmeQueue.entry(FABRICS).put(4, (byte) CONNECT);
         entry.putShort(42, (short) id).putShort(44, (short) (QUEUE_ENTRIES - 1));
         return execute(queue, entry, data.array()) & 0xFFFF;

@@ -1,6 +1,6 @@
 /**
- * Minimal iSCSI and NVMe/TCP initiators that generate load, for {@code ashlar dev load} and a
- * node's warm-up. Start at {@link io.ashlar.common.load.Initiator}.
+ * Minimal iSCSI and NVMe/TCP initiators that generate load, for {@code ashlar bench} and a node's
+ * warm-up. Start at {@link io.ashlar.common.load.Initiator}.
  */
 @NullMarked
 package io.ashlar.common.load;

@@ -5,6 +5,7 @@ import io.ashlar.chunkstore.IndexLink;
 import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.Reason;
+import io.ashlar.common.files.MountTable;
 import io.ashlar.node.configuration.Directories;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.exit.OperatorException;

@@ -13,6 +13,7 @@ import io.ashlar.common.RandomSource;
 import io.ashlar.common.Reason;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.common.files.MountTable;
 import io.ashlar.control.core.LocalDevice;
 import io.ashlar.node.configuration.Directories;
 import io.ashlar.node.configuration.NodeConfiguration;

@@ -1,6 +1,6 @@
 package io.ashlar.node.smart;
 
-import io.ashlar.chunkstore.BlockDevices;
+import io.ashlar.common.files.BlockDevices;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

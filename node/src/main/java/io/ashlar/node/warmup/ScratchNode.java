@@ -49,6 +49,8 @@ import org.slf4j.LoggerFactory;
 
 /** One process of a {@link ScratchCluster}: a data path with one small device. Not thread-safe. */
 final class ScratchNode implements AutoCloseable {
+    private static final String INITIATOR = "2026-11.io.ashlar:warm-up";
+
     private static final Logger LOG = LoggerFactory.getLogger(ScratchNode.class);
     private static final HostPort ANY_PORT = new HostPort("127.0.0.1", 0);
     private static final long DEVICE_BYTES = 340L << 20;
@@ -233,12 +235,17 @@ final class ScratchNode implements AutoCloseable {
 
     Initiator connectIscsi(int lun) throws IOException {
         return new IscsiInitiator(
-                running().iscsi.address(), running().path.targetName(), lun, Sizes.SECTOR_BYTES);
+                running().iscsi.address(),
+                "iqn." + INITIATOR,
+                running().path.targetName(),
+                lun,
+                Sizes.SECTOR_BYTES);
     }
 
     Initiator connectNvme(int namespace) throws IOException {
         return NvmeInitiator.connect(
                 running().nvme.portals().getFirst(),
+                "nqn." + INITIATOR,
                 running().path.subsystemNqn(),
                 namespace,
                 Sizes.SECTOR_BYTES);

@@ -17,6 +17,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.data.DeviceClass;
+import io.ashlar.common.files.MountTable;
 import io.ashlar.control.core.LocalDevice;
 import io.ashlar.metadata.cluster.Compression;
 import io.ashlar.node.configuration.NodeConfiguration;

@@ -53,6 +53,7 @@ final class Verbs {
                         "health unmute",
                         "support-bundle")); // in MonitoringIT
         run.add("completion");
+        run.addAll(List.of("check", "bench")); // in CheckIT and BenchIT
         run.addAll(List.of("cluster init", "node join", "node run")); // in DeployIT
         // In the suite "security".
         run.addAll(List.of("cluster secure", "node token", "node enroll", "login", "logout"));

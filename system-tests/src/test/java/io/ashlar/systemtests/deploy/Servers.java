@@ -5,6 +5,7 @@ import io.ashlar.systemtests.cluster.TestNetworks;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.guest.AuthenticatingHost;
 import io.ashlar.systemtests.guest.GuestImage;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -200,6 +201,30 @@ final class Servers implements AutoCloseable {
     private static void tap(String name) throws IOException, InterruptedException {
         ip("-n " + SWITCH + " tuntap add " + name + " mode tap");
         ip("-n " + SWITCH + " link set " + name + " master bridge0 up");
+    }
+
+    /** Sets the MTU of a server's interface, and that of its switch port. */
+    void setMtu(Server server, int own, int switchPort) throws IOException, InterruptedException {
+        ip("-n " + SWITCH + " link set " + server.name() + " mtu " + switchPort);
+        ssh(server, "ip link set eth0 mtu " + own).orThrow();
+    }
+
+    /** Limits the writes per second to a server's disk, until the result is closed. */
+    Closeable throttle(Server server, String disk, int perSecond) throws IOException {
+        String device =
+                Files.readString(Path.of("/sys/block", disk.replace("/dev/", ""), "dev")).strip();
+        Path first = Path.of("/sys/fs/cgroup/blkio/blkio.throttle.write_iops_device");
+        if (Files.exists(first)) {
+            Files.writeString(first, device + " " + perSecond);
+            return () -> Files.writeString(first, device + " 0");
+        }
+        // With cgroup v2, the limit is on the top-level group of the server's processes.
+        long pid = machines.get(server).descendants().findFirst().orElseThrow().pid();
+        String group =
+                Files.readString(Path.of("/proc/" + pid + "/cgroup")).strip().split("/", -1)[1];
+        Path second = Path.of("/sys/fs/cgroup", group, "io.max");
+        Files.writeString(second, device + " wiops=" + perSecond);
+        return () -> Files.writeString(second, device + " wiops=max");
     }
 
     /** Makes all further I/O to a server's disk fail. */

@@ -1,4 +1,4 @@
-package io.ashlar.chunkstore;
+package io.ashlar.common.files;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

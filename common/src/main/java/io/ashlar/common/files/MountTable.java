@@ -1,4 +1,4 @@
-package io.ashlar.node.devices;
+package io.ashlar.common.files;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -6,30 +6,49 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Detects a mount point whose disk is unmounted. Reads both tables on every call; one that cannot
- * be read counts as empty.
+ * The declared and the mounted file systems. Reads both tables on every call; one that cannot be
+ * read counts as empty.
  *
  * @param declared what should be mounted, in the format of fstab(5)
  * @param mounted what is mounted, in the same format
  */
-record MountTable(Path declared, Path mounted) {
-    static final MountTable SYSTEM =
+public record MountTable(Path declared, Path mounted) {
+    public static final MountTable SYSTEM =
             new MountTable(Path.of("/etc/fstab"), Path.of("/proc/self/mounts"));
 
     private static final Pattern OCTAL_ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
-    boolean isMountPoint(Path directory) {
+    /** A line of either table. */
+    public record Mount(Path point, String type, List<String> options) {}
+
+    /** The mounted file system that has a directory. */
+    public Optional<Mount> mountOf(Path directory) {
+        Path real = resolveLinks(directory);
+        // A later mount hides an earlier one at the same point.
+        return mounts(mounted).reversed().stream()
+                .filter(mount -> real.startsWith(mount.point))
+                .max(Comparator.comparingInt(mount -> mount.point.getNameCount()));
+    }
+
+    public Optional<Mount> declaredAt(Path point) {
+        return mounts(declared).stream()
+                .filter(mount -> resolveLinks(mount.point).equals(point))
+                .findFirst();
+    }
+
+    public boolean isMountPoint(Path directory) {
         return mountPoints(mounted).contains(resolveLinks(directory));
     }
 
     /** Returns the problem and its remedy if a mount at or above the directory is missing. */
-    Optional<String> missingMount(Path directory) {
+    public Optional<String> missingMount(Path directory) {
         Path real = resolveLinks(directory);
         List<Path> present = mountPoints(mounted);
         return mountPoints(declared).stream()
@@ -45,24 +64,34 @@ record MountTable(Path declared, Path mounted) {
     }
 
     private static List<Path> mountPoints(Path table) {
+        return mounts(table).stream().map(Mount::point).toList();
+    }
+
+    private static List<Mount> mounts(Path table) {
         String text;
         try {
             text = new String(Files.readAllBytes(table), StandardCharsets.UTF_8);
         } catch (IOException _) {
             return List.of();
         }
-        List<Path> points = new ArrayList<>();
+        List<Mount> mounts = new ArrayList<>();
         for (String line : text.lines().map(String::strip).toList()) {
             String[] fields = line.split("\\s+", -1);
             if (!line.startsWith("#") && fields.length > 1 && fields[1].startsWith("/")) {
                 try {
-                    points.add(Path.of(unescape(fields[1])).normalize());
+                    mounts.add(
+                            new Mount(
+                                    Path.of(unescape(fields[1])).normalize(),
+                                    fields.length > 2 ? fields[2] : "",
+                                    fields.length > 3
+                                            ? List.of(fields[3].split(",", -1))
+                                            : List.of()));
                 } catch (InvalidPathException _) {
                     // Not encodable in this locale, so it is not a data directory either.
                 }
             }
         }
-        return points;
+        return mounts;
     }
 
     private static String unescape(String field) {

@@ -1,0 +1,84 @@
+package io.ashlar.cli.bench;
+
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.text.StagesTable;
+import io.ashlar.cli.text.Table;
+import io.ashlar.cli.text.Words;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What {@code ashlar bench} prints. The components are the fields of its JSON.
+ *
+ * @param bytes the part of the volume that was filled and used
+ * @param seconds of each workload
+ */
+record BenchReport(
+        String pool,
+        long bytes,
+        String protocol,
+        int node,
+        String portal,
+        int seconds,
+        List<Result> workloads) {
+    private static final double MIB = 1 << 20;
+
+    /**
+     * One workload. Latencies are measured in this process.
+     *
+     * @param stages by the nodes; null if they gave none
+     * @param clientMillis the part of the mean latency that is outside the stages
+     * @param clientCpuPercent of the thread that sent the commands
+     */
+    record Result(
+            String name,
+            int commands,
+            double perSecond,
+            double bytesPerSecond,
+            Latency latency,
+            Schemas.@Nullable Stages stages,
+            @Nullable Double clientMillis,
+            int clientCpuPercent,
+            Bottleneck limit) {}
+
+    String text() {
+        String rates =
+                Table.of(workloads)
+                        .column("WORKLOAD", Result::name)
+                        .column("PER S", each -> Math.round(each.perSecond))
+                        .column("MIB/S", each -> Words.decimal(each.bytesPerSecond / MIB, 1))
+                        .column("MEAN", each -> millis(each.latency.meanMillis()))
+                        .column("P50", each -> millis(each.latency.p50Millis()))
+                        .column("P90", each -> millis(each.latency.p90Millis()))
+                        .column("P99", each -> millis(each.latency.p99Millis()))
+                        .column("P99.9", each -> millis(each.latency.p999Millis()))
+                        .column("MAX", each -> millis(each.latency.maxMillis()))
+                        .render();
+        var stages =
+                Table.of(workloads.stream().filter(each -> each.stages != null).toList())
+                        .column("WORKLOAD", Result::name)
+                        .column("TO NODE", each -> millis(each.clientMillis));
+        StagesTable.addStages(stages, each -> Objects.requireNonNull(each.stages), 2);
+        String limits =
+                Table.of(workloads)
+                        .column("WORKLOAD", Result::name)
+                        .column("LIMITED BY", each -> each.limit.message())
+                        .render();
+        return "%s of pool %s, over %s through node %d at %s; %d s each, times in ms%n%n%s%s%n%s"
+                .formatted(
+                        Words.size(bytes),
+                        pool,
+                        protocol,
+                        node,
+                        portal,
+                        seconds,
+                        rates,
+                        stages.asParagraph(),
+                        limits);
+    }
+
+    private static @Nullable String millis(@Nullable Double value) {
+        return value == null ? null : Words.decimal(value, 2);
+    }
+}

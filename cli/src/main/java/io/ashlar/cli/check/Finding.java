@@ -1,0 +1,70 @@
+package io.ashlar.cli.check;
+
+/**
+ * Something that is wrong with a server. The components are the fields of the JSON.
+ *
+ * @param subject a directory, an address, or "server"
+ */
+record Finding(
+        Code code,
+        Severity severity,
+        String subject,
+        String message,
+        String effect,
+        String remedy) {
+    static final String SERVER = "server";
+
+    enum Severity {
+        /** A node would not work, or could lose acknowledged writes. */
+        CRITICAL,
+        WARNING
+    }
+
+    /** docs/check.md lists these. They are stable. */
+    enum Code {
+        NOT_CHECKED,
+        DISK_NOT_MOUNTED,
+        DISK_UNUSABLE,
+        DISK_SLOW,
+        DISK_SHARED,
+        METADATA_DISK_LOW,
+        WRITE_CACHE_NOT_FLUSHED,
+        WRITE_CACHE_VOLATILE,
+        FILE_SYSTEM_VOLATILE,
+        FILE_SYSTEM_UNTESTED,
+        MOUNT_OPTION,
+        MOUNT_NOT_PERSISTENT,
+        MEMORY_LOW,
+        OPEN_FILES_LOW,
+        MAP_COUNT_LOW,
+        CLOCK_NOT_SYNCHRONIZED,
+        CLOCK_SKEW,
+        PORT_UNAVAILABLE,
+        NODE_NOT_LISTENING,
+        PORT_UNREACHABLE,
+        FRAMES_LOST,
+        MTU_DIFFERS,
+        ROUND_TRIP_LONG,
+        THROUGHPUT_LOW,
+        LINK_SPEED_LOW
+    }
+
+    static Finding critical(
+            Code code, Object subject, String message, String effect, String remedy) {
+        return new Finding(code, Severity.CRITICAL, subject.toString(), message, effect, remedy);
+    }
+
+    static Finding warning(
+            Code code, Object subject, String message, String effect, String remedy) {
+        return new Finding(code, Severity.WARNING, subject.toString(), message, effect, remedy);
+    }
+
+    static Finding notChecked(Object subject, String message, String remedy) {
+        return warning(
+                Code.NOT_CHECKED, subject, message, "A fault there stays unnoticed.", remedy);
+    }
+
+    Finding asWarning() {
+        return new Finding(code, Severity.WARNING, subject, message, effect, remedy);
+    }
+}

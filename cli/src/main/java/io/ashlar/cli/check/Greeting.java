@@ -1,0 +1,62 @@
+package io.ashlar.cli.check;
+
+import io.ashlar.cli.common.NodePort;
+import io.ashlar.common.HostPort;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a server tells the others about itself. With 8 fabrics it has less than 800 bytes, so that
+ * it passes a link that drops full-size frames.
+ *
+ * @param megabits the speed of its interface for other nodes; 0 if that is unknown
+ */
+record Greeting(boolean isWitness, int megabits, List<Listener> listeners) {
+    /** A port's code is its index. */
+    private static final List<NodePort> PORTS = List.of(NodePort.values());
+
+    /**
+     * @param mtu of its interface; 0 if that is unknown
+     * @param isResponder whether the check listens there, and not a node
+     */
+    record Listener(Endpoint endpoint, int mtu, boolean isResponder) {}
+
+    void writeTo(DataOutputStream out) throws IOException {
+        out.writeBoolean(isWitness);
+        out.writeInt(megabits);
+        out.writeByte(listeners.size());
+        for (Listener listener : listeners) {
+            byte[] address = listener.endpoint.address().socketAddress().getAddress().getAddress();
+            out.writeByte(PORTS.indexOf(listener.endpoint.port()));
+            out.writeByte(address.length);
+            out.write(address);
+            out.writeShort(listener.endpoint.address().port());
+            out.writeInt(listener.mtu);
+            out.writeBoolean(listener.isResponder);
+        }
+    }
+
+    static Greeting read(DataInputStream in) throws IOException {
+        boolean isWitness = in.readBoolean();
+        int megabits = in.readInt();
+        List<Listener> listeners = new ArrayList<>();
+        for (int left = in.readUnsignedByte(); left > 0; left--) {
+            int port = in.readUnsignedByte();
+            if (port >= PORTS.size()) {
+                throw new IOException("it runs another version of ashlar");
+            }
+            InetAddress host = InetAddress.getByAddress(in.readNBytes(in.readUnsignedByte()));
+            var address = new HostPort(host.getHostAddress(), in.readUnsignedShort());
+            listeners.add(
+                    new Listener(
+                            new Endpoint(PORTS.get(port), address),
+                            in.readInt(),
+                            in.readBoolean()));
+        }
+        return new Greeting(isWitness, megabits, listeners);
+    }
+}

@@ -1,0 +1,172 @@
+package io.ashlar.cli.check;
+
+import io.ashlar.cli.common.NodePort;
+import io.ashlar.cli.common.Waits;
+import io.ashlar.common.HostPort;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+
+/**
+ * Measures the links to other servers that run the check at the same time, and answers theirs.
+ *
+ * <p>Each server measures its own direction, to one server at a time. It reserves its own link and
+ * then the other's; if that is busy it releases its own, so that no two wait for each other.
+ */
+final class JointCheck {
+    private static final Duration RETRY = Duration.ofMillis(250);
+    private static final Duration TIME_PER_PEER = Duration.ofSeconds(40);
+
+    private final NodePlan plan;
+    private final InetAddress own;
+    private final List<InetAddress> peers;
+    private final int checkPort;
+    private final Consumer<Finding> findings;
+    private final Semaphore link = new Semaphore(1);
+    private final long arrivalDeadline;
+    private final long deadline;
+
+    /**
+     * @param wait for the other servers to start
+     * @param findings thread-safe; told what could not be measured
+     */
+    JointCheck(
+            NodePlan plan,
+            InetAddress own,
+            List<InetAddress> peers,
+            int checkPort,
+            Duration wait,
+            Consumer<Finding> findings) {
+        this.plan = plan;
+        this.own = own;
+        this.peers = peers;
+        this.checkPort = checkPort;
+        this.findings = findings;
+        arrivalDeadline = System.nanoTime() + wait.toNanos();
+        deadline = arrivalDeadline + TIME_PER_PEER.multipliedBy(peers.size() + 1L).toNanos();
+    }
+
+    List<Peer> run() {
+        try (Responder responder = new Responder(link)) {
+            int megabits = Nic.with(own).map(Nic::megabits).orElse(0);
+            responder.start(new Greeting(plan.isWitness(), megabits, listen(responder)));
+            List<Peer> measured =
+                    Parallel.map(peers, this::visit).stream().flatMap(Optional::stream).toList();
+            responder.awaitVisitors(peers, arrivalDeadline, deadline);
+            return measured;
+        }
+    }
+
+    private List<Greeting.Listener> listen(Responder responder) {
+        List<Greeting.Listener> listeners = new ArrayList<>();
+        List<Endpoint> endpoints = new ArrayList<>(plan.endpoints());
+        endpoints.addFirst(new Endpoint(NodePort.CHECK, checkAddress(own)));
+        for (Endpoint endpoint : endpoints) {
+            // A stopped node could not start while its ports are taken.
+            boolean isResponder = !plan.isConfigured() || endpoint.port() == NodePort.CHECK;
+            if (isResponder
+                    ? OwnPorts.bind(responder, endpoint, findings)
+                    : OwnPorts.isListening(endpoint, findings)) {
+                InetAddress address = endpoint.address().socketAddress().getAddress();
+                int mtu = Nic.with(address).map(Nic::mtu).orElse(0);
+                listeners.add(new Greeting.Listener(endpoint, mtu, isResponder));
+            }
+        }
+        return listeners;
+    }
+
+    private HostPort checkAddress(InetAddress server) {
+        return new HostPort(server.getHostAddress(), checkPort);
+    }
+
+    private Optional<Peer> visit(InetAddress peer) {
+        try (CheckConnection control = awaitResponder(peer)) {
+            Greeting greeting = control.hello();
+            reserveLinks(control);
+            try {
+                return Optional.of(measure(peer, greeting, control));
+            } finally {
+                link.release();
+            }
+        } catch (IOException e) {
+            findings.accept(
+                    Finding.notChecked(
+                            peer.getHostAddress(),
+                            "no 'ashlar check' answers at %s: %s"
+                                    .formatted(checkAddress(peer), LinkProbe.describe(e)),
+                            "Start it there at the same time, with this server in its --servers. If it ran, open port %d between the servers."
+                                    .formatted(checkPort)));
+            return Optional.empty();
+        }
+    }
+
+    private CheckConnection awaitResponder(InetAddress peer) throws IOException {
+        while (true) {
+            try {
+                // The other server recognizes this one by its address.
+                return new CheckConnection(CheckConnection.connect(checkAddress(peer), own));
+            } catch (IOException e) {
+                if (System.nanoTime() - arrivalDeadline > 0) {
+                    throw e;
+                }
+            }
+            Waits.sleep(RETRY);
+        }
+    }
+
+    private void reserveLinks(CheckConnection control) throws IOException {
+        while (!tryReserve(control)) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new IOException("it stayed busy with other servers");
+            }
+            control.ping(); // keeps the connection from being idle
+            Waits.sleep(Duration.ofMillis(ThreadLocalRandom.current().nextLong(RETRY.toMillis())));
+        }
+    }
+
+    private boolean tryReserve(CheckConnection control) throws IOException {
+        if (!link.tryAcquire()) {
+            return false;
+        }
+        boolean isReserved = false;
+        try {
+            isReserved = control.reserve();
+            return isReserved;
+        } finally {
+            if (!isReserved) {
+                link.release();
+            }
+        }
+    }
+
+    private Peer measure(InetAddress peer, Greeting greeting, CheckConnection control)
+            throws IOException {
+        double offsetMillis = LinkProbe.fastestPing(control).offsetMillis();
+        List<LinkProbe> probes =
+                Parallel.map(
+                        greeting.listeners(),
+                        listener -> {
+                            InetAddress address =
+                                    listener.endpoint().address().socketAddress().getAddress();
+                            return new LinkProbe(listener, address.equals(peer)).reach();
+                        });
+        boolean hasWitness = plan.isWitness() || greeting.isWitness();
+        for (LinkProbe probe : probes) {
+            control.ping(); // fails if the other server has gone, whose ports are then not blamed
+            probe.measure(hasWitness ? 0 : NetworkRules.BYTES_PER_SECOND_MIN);
+        }
+        control.ping();
+        return new Peer(
+                peer.getHostAddress(),
+                greeting.isWitness(),
+                greeting.megabits(),
+                offsetMillis,
+                probes.stream().map(LinkProbe::result).toList());
+    }
+}

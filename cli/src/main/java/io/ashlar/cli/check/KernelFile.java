@@ -1,0 +1,36 @@
+package io.ashlar.cli.check;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.OptionalLong;
+
+/** Reads single values from sysfs and procfs. */
+final class KernelFile {
+    private static final int BYTES_MAX = 4096;
+
+    private KernelFile() {}
+
+    /** Empty if it cannot be read. */
+    static String text(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            // One read: sysctl files return data only to the first.
+            return new String(in.readNBytes(BYTES_MAX), StandardCharsets.US_ASCII).strip();
+        } catch (IOException _) {
+            return "";
+        }
+    }
+
+    static OptionalLong number(Path file) {
+        return number(text(file));
+    }
+
+    /** Empty for anything else, such as "infinity" or -1. */
+    static OptionalLong number(String text) {
+        return text.matches("[0-9]{1,18}")
+                ? OptionalLong.of(Long.parseLong(text))
+                : OptionalLong.empty();
+    }
+}

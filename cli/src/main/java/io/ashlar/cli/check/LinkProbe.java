@@ -1,0 +1,158 @@
+package io.ashlar.cli.check;
+
+import io.ashlar.cli.check.Peer.State;
+import io.ashlar.common.Reason;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Measures the path to one port of another server. Not thread-safe. */
+final class LinkProbe {
+    /** IP, TCP and TCP's timestamps. */
+    private static final int IPV4_HEADER_BYTES = 52;
+
+    private static final int IPV6_HEADER_BYTES = 72;
+
+    private static final int PINGS_MAX = 20;
+    private static final int CONNECTS = 3;
+    private static final Duration PING_TIME = Duration.ofMillis(200);
+    private static final Duration SEND_TIME = Duration.ofMillis(200);
+    private static final Duration SECOND_SEND_TIME = Duration.ofSeconds(1);
+
+    private final Greeting.Listener listener;
+    private final boolean isOnNodeAddress;
+
+    private State state = State.UNREACHABLE;
+    private @Nullable String error;
+    private int mtu;
+    private @Nullable Double roundTripMillis;
+    private @Nullable Long bytesPerSecond;
+
+    /**
+     * @param isOnNodeAddress whether the port is on the server's address for other nodes
+     */
+    LinkProbe(Greeting.Listener listener, boolean isOnNodeAddress) {
+        this.listener = listener;
+        this.isOnNodeAddress = isOnNodeAddress;
+    }
+
+    /** Finds the port's state. This can wait for timeouts, and sends little. */
+    LinkProbe reach() {
+        Endpoint endpoint = listener.endpoint();
+        InetAddress address = endpoint.address().socketAddress().getAddress();
+        if (endpoint.port().isForClients() && !isOnNodeAddress && !Nic.isOnLink(address)) {
+            state = State.OTHER_NETWORK;
+            return this;
+        }
+        try {
+            if (listener.isResponder()) {
+                echoFrames(address);
+            } else {
+                timeConnects();
+            }
+        } catch (IOException e) {
+            error = describe(e);
+        }
+        return this;
+    }
+
+    static String describe(IOException e) {
+        return switch (e) {
+            case SocketTimeoutException _ -> "no answer";
+            case ConnectException _ -> "connection refused";
+            default -> Reason.of(e);
+        };
+    }
+
+    private void timeConnects() throws IOException {
+        for (int i = 0; i < CONNECTS; i++) {
+            long began = System.nanoTime();
+            try (Socket socket = connect()) {
+                noteRoundTrip((System.nanoTime() - began) / 1e6);
+                mtu = mtuOf(socket.getLocalAddress());
+            }
+        }
+        state = State.OPEN;
+    }
+
+    private void echoFrames(InetAddress address) throws IOException {
+        try (var connection = new CheckConnection(connect())) {
+            noteRoundTrip(connection.ping().roundTripMillis());
+            mtu = mtuOf(connection.localAddress());
+            state = State.FRAMES_LOST;
+            // One full segment first: Linux bridges forward larger GSO packets whatever their MTU.
+            int headers = address instanceof Inet4Address ? IPV4_HEADER_BYTES : IPV6_HEADER_BYTES;
+            connection.echo(
+                    Math.clamp(
+                            Math.min(mtu, listener.mtu()) - headers,
+                            CheckConnection.ECHO_HEADER_BYTES,
+                            CheckConnection.BLOCK_BYTES));
+            connection.echo(CheckConnection.BLOCK_BYTES / 2);
+            state = State.OK;
+        }
+    }
+
+    /**
+     * Measures the round trip and the throughput, which needs both servers' links to itself.
+     *
+     * @param expectedBytesPerSecond a lower throughput is measured again, for longer
+     */
+    void measure(long expectedBytesPerSecond) {
+        if (state != State.OK) {
+            return;
+        }
+        try (var connection = new CheckConnection(connect())) {
+            noteRoundTrip(fastestPing(connection).roundTripMillis());
+            long rate = connection.bytesPerSecond(SEND_TIME);
+            bytesPerSecond =
+                    rate < expectedBytesPerSecond
+                            ? Math.max(rate, connection.bytesPerSecond(SECOND_SEND_TIME))
+                            : rate;
+        } catch (IOException e) {
+            state = State.UNREACHABLE;
+            error = "the connection failed under load: " + describe(e);
+        }
+    }
+
+    /** The others have also waited in a queue or for a CPU. */
+    static CheckConnection.Ping fastestPing(CheckConnection connection) throws IOException {
+        long end = System.nanoTime() + PING_TIME.toNanos();
+        CheckConnection.Ping fastest = connection.ping();
+        for (int i = 1; i < CONNECTS || (i < PINGS_MAX && System.nanoTime() - end < 0); i++) {
+            CheckConnection.Ping ping = connection.ping();
+            fastest = ping.roundTripMillis() < fastest.roundTripMillis() ? ping : fastest;
+        }
+        return fastest;
+    }
+
+    private Socket connect() throws IOException {
+        return CheckConnection.connect(listener.endpoint().address(), null);
+    }
+
+    private void noteRoundTrip(double millis) {
+        roundTripMillis = roundTripMillis == null ? millis : Math.min(roundTripMillis, millis);
+    }
+
+    private static int mtuOf(InetAddress own) {
+        return Nic.with(own).map(Nic::mtu).orElse(0);
+    }
+
+    Peer.Link result() {
+        Endpoint endpoint = listener.endpoint();
+        return new Peer.Link(
+                endpoint.address().toString(),
+                endpoint.port().key(),
+                endpoint.port().isForClients(),
+                state,
+                error,
+                mtu,
+                listener.mtu(),
+                roundTripMillis,
+                bytesPerSecond);
+    }
+}

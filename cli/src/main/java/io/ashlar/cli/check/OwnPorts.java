@@ -1,0 +1,63 @@
+package io.ashlar.cli.check;
+
+import io.ashlar.cli.check.Finding.Code;
+import io.ashlar.cli.common.NodePort;
+import io.ashlar.common.Reason;
+import java.io.IOException;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+
+/** Checks this server's own ports. */
+final class OwnPorts {
+    private OwnPorts() {}
+
+    /** The ports must be free before the set-up, and be those of a running node after it. */
+    static void check(NodePlan plan, Consumer<Finding> findings) {
+        try (Responder responder = new Responder(new Semaphore(1))) {
+            for (Endpoint endpoint : plan.endpoints()) {
+                if (plan.isConfigured()) {
+                    isListening(endpoint, findings);
+                } else {
+                    bind(responder, endpoint, findings);
+                }
+            }
+        }
+    }
+
+    static boolean bind(Responder responder, Endpoint endpoint, Consumer<Finding> findings) {
+        try {
+            responder.listen(endpoint);
+            return true;
+        } catch (IOException e) {
+            String message = "cannot listen on %s: %s".formatted(endpoint, Reason.of(e));
+            String remedy = "Stop what 'ss -tlnp' shows on that port, or correct the address.";
+            findings.accept(
+                    endpoint.port() == NodePort.CHECK
+                            ? Finding.notChecked(endpoint.address(), message, remedy)
+                            : Finding.critical(
+                                    Code.PORT_UNAVAILABLE,
+                                    endpoint.address(),
+                                    message,
+                                    "The node does not start.",
+                                    remedy));
+            return false;
+        }
+    }
+
+    static boolean isListening(Endpoint endpoint, Consumer<Finding> findings) {
+        try {
+            CheckConnection.connect(endpoint.address(), null).close();
+            return true;
+        } catch (IOException e) {
+            findings.accept(
+                    Finding.warning(
+                            Code.NODE_NOT_LISTENING,
+                            endpoint.address(),
+                            "the node does not listen on %s: %s"
+                                    .formatted(endpoint, LinkProbe.describe(e)),
+                            "Nothing is served there, and other servers cannot check this port.",
+                            "Start the node; 'journalctl -u ashlar' says why it has stopped."));
+            return false;
+        }
+    }
+}

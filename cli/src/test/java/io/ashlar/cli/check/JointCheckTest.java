@@ -1,0 +1,133 @@
+package io.ashlar.cli.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.cli.check.Finding.Code;
+import io.ashlar.cli.check.Peer.State;
+import io.ashlar.cli.common.NodePort;
+import io.ashlar.common.HostPort;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Servers that check each other over real sockets, each on a loopback address of its own. */
+@Timeout(300)
+class JointCheckTest {
+    private static final Duration LONG = Duration.ofMinutes(1);
+
+    private final List<Finding> findings = new CopyOnWriteArrayList<>();
+    private int checkPort;
+    private int dataPort;
+
+    @BeforeEach
+    void choosePorts() throws IOException {
+        try (var one = new ServerSocket(0, 1, address(1));
+                var other = new ServerSocket(0, 1, address(1))) {
+            checkPort = one.getLocalPort();
+            dataPort = other.getLocalPort();
+        }
+    }
+
+    private static InetAddress address(int server) {
+        return InetAddress.ofLiteral("127.0.91." + server);
+    }
+
+    private List<Peer> check(int server, int servers, boolean isConfigured, Duration wait) {
+        var data =
+                new Endpoint(
+                        NodePort.DATA, new HostPort(address(server).getHostAddress(), dataPort));
+        var plan =
+                new NodePlan(isConfigured, false, Path.of(""), List.of(), List.of(), List.of(data));
+        List<InetAddress> peers =
+                IntStream.rangeClosed(1, servers)
+                        .filter(other -> other != server)
+                        .mapToObj(JointCheckTest::address)
+                        .toList();
+        return new JointCheck(plan, address(server), peers, checkPort, wait, findings::add).run();
+    }
+
+    @Test
+    void everyServerMeasuresEveryPortOfAllOthers() {
+        List<List<Peer>> all =
+                Parallel.map(List.of(1, 2, 3, 4), server -> check(server, 4, false, LONG));
+        assertThat(findings).isEmpty();
+        assertThat(all)
+                .allSatisfy(peers ->
+                        assertThat(peers)
+                                .hasSize(3)
+                                .flatExtracting(Peer::ports)
+                                .hasSize(6)
+                                .allSatisfy(link -> {
+                                    assertThat(link.state()).isEqualTo(State.OK);
+                                    assertThat(link.bytesPerSecond()).isPositive();
+                                }));
+    }
+
+    @Test
+    void aServerThatRunsNoCheckIsNotTakenForGood() {
+        assertThat(check(1, 2, false, Duration.ofMillis(1))).isEmpty();
+        assertThat(findings).extracting(Finding::code).containsExactly(Code.NOT_CHECKED);
+    }
+
+    @Test
+    void aPortThatAnotherProgramHasIsReportedAndLeftOut() throws IOException {
+        try (var taken = new ServerSocket(dataPort, 10, address(2))) {
+            List<List<Peer>> all =
+                    Parallel.map(List.of(1, 2), server -> check(server, 2, false, LONG));
+            assertThat(all.getFirst().getFirst().ports())
+                    .extracting(Peer.Link::name)
+                    .containsExactly("check");
+        }
+        assertThat(findings).extracting(Finding::code).containsExactly(Code.PORT_UNAVAILABLE);
+    }
+
+    /** Server 1 has a stopped node, whose port must stay free. */
+    @Test
+    void aNodeGetsConnectionsButNoData() throws IOException {
+        try (var node = new ServerSocket(dataPort, 10, address(2))) {
+            List<List<Peer>> all =
+                    Parallel.map(List.of(1, 2), server -> check(server, 2, true, LONG));
+            assertThat(all.get(0).getFirst().ports())
+                    .extracting(Peer.Link::state)
+                    .containsExactly(State.OK, State.OPEN);
+            assertThat(all.get(1).getFirst().ports())
+                    .extracting(Peer.Link::name)
+                    .containsExactly("check");
+            for (int i = 0; i < 4; i++) {
+                try (var connection = node.accept()) {
+                    assertThat(connection.getInputStream().readAllBytes()).isEmpty();
+                }
+            }
+        }
+        assertThat(findings).extracting(Finding::code).containsExactly(Code.NODE_NOT_LISTENING);
+    }
+
+    @Test
+    void aServerThatEndsInTheMiddleIsNotChecked() throws IOException {
+        try (var dying = new ServerSocket(checkPort, 10, address(2))) {
+            Thread.ofPlatform()
+                    .daemon()
+                    .start(() -> {
+                        try (var connection = dying.accept()) {
+                            var in = CheckConnection.input(connection);
+                            var out = CheckConnection.output(connection);
+                            in.skipNBytes(5);
+                            new Greeting(false, 0, List.of()).writeTo(out);
+                            out.flush();
+                        } catch (IOException _) {
+                            // The check reports the same then.
+                        }
+                    });
+            assertThat(check(1, 2, false, Duration.ofMillis(1))).isEmpty();
+        }
+        assertThat(findings).extracting(Finding::code).containsExactly(Code.NOT_CHECKED);
+    }
+}
