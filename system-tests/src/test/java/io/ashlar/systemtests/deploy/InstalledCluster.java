@@ -26,13 +26,15 @@ final class InstalledCluster {
     private final Servers servers;
     private final Ansible ansible;
     private final List<Server> nodes = new ArrayList<>();
+    private final List<String> addresses = new ArrayList<>();
     private String target;
 
     /**
      * Root's umask on the servers is 027, as hardening guides recommend, and the nodes' ids are
      * quoted, as people often do.
      *
-     * @param diskCounts the data disks of each node; each server has one spare in addition
+     * @param diskCounts the data disks of each node, or 0 for a witness; each has one spare in
+     *     addition
      */
     InstalledCluster(Servers servers, int... diskCounts) throws IOException, InterruptedException {
         this(servers, new Release(Packages.HOME, Packages.build().deb()), diskCounts);
@@ -55,10 +57,15 @@ final class InstalledCluster {
                 Files.writeString(server.root().resolve("root/.bashrc"), "umask 027\n");
             }
             nodes.add(server);
-            ansible.node(
-                    server,
-                    isCurrent ? Integer.toString(id) : id,
-                    server.disks().subList(0, count));
+            if (count == 0) {
+                ansible.witness(server, id);
+            } else {
+                addresses.add(server.address());
+                ansible.node(
+                        server,
+                        isCurrent ? Integer.toString(id) : id,
+                        server.disks().subList(0, count));
+            }
         }
         ansible.set("ashlar_package", release.deb().toString());
         ansible.set("ashlar_run_options", "--heap 512m");
@@ -96,8 +103,9 @@ final class InstalledCluster {
         return JsonMapper.shared().readTree(ssh(1, "ashlar " + arguments + " -o json"));
     }
 
+    /** Of the nodes that serve hosts. */
     List<String> addresses() {
-        return nodes.stream().map(Server::address).toList();
+        return List.copyOf(addresses);
     }
 
     /** An iSCSI host with a path to each node. */
@@ -128,6 +136,28 @@ final class InstalledCluster {
         for (int i = 0; i < debs.length; i++) {
             assertThat(status.at("/nodes/" + i + "/build/software").asString())
                     .isEqualTo(NewerPackage.versionOf(debs[i]));
+        }
+    }
+
+    /** Waits until health shows no warning. */
+    void awaitNoWarning() throws InterruptedException {
+        Waiting.until(
+                "health is OK",
+                TIMEOUT,
+                () -> servers.ssh(node(1), "ashlar health").exitCode() == 0,
+                () -> ssh(1, "ashlar health || true"));
+    }
+
+    /** No node has crashed, and none has logged an error since its last start. */
+    void assertLogsAreClean() throws IOException, InterruptedException {
+        for (int node = 1; node <= nodes.size(); node++) {
+            // Not earlier: at its shutdown, 0.4.0 may log a refused Raft heartbeat as an error.
+            String log =
+                    "journalctl _SYSTEMD_INVOCATION_ID=$(systemctl show -P InvocationID ashlar)";
+            assertThat(ssh(node, "journalctl -u ashlar")).doesNotContain("Scheduled restart");
+            assertThat(ssh(node, log).lines())
+                    .anyMatch(line -> line.contains(" INFO "))
+                    .noneMatch(line -> line.contains(" ERROR "));
         }
     }
 

@@ -1,0 +1,70 @@
+package io.ashlar.systemtests.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.systemtests.cluster.Waiting;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** {@link ProtectedUpgrade} from release 0.5.0, with encoded data and locks. */
+@Tag("deploy")
+@Tag("needs.root")
+final class EncodedUpgradeIT extends ProtectedUpgrade {
+    private static final int ARCHIVE_BYTES = 24 << 20;
+    private static final String ARCHIVE = "archive@sealed";
+
+    private String archived;
+
+    EncodedUpgradeIT() {
+        super(Release.V0_5, "0.5.0", "cluster set --failover standard");
+    }
+
+    @Override
+    void prepare() throws Exception {
+        archived =
+                cluster.ssh(
+                        1,
+"""
+set -e
+head -c %d /dev/urandom > /root/archive.img
+{
+    ashlar volume import /root/archive.img archive
+    ashlar snapshot create archive sealed
+    ashlar snapshot lock archive@sealed --for 1d
+    ashlar lock set --delay 1d
+    ashlar pool set default --code 2+1 --cold-after 2s --force
+} >&2
+sha256sum < /root/archive.img
+"""
+                                .formatted(ARCHIVE_BYTES));
+    }
+
+    @Override
+    void assertAt(String stage) throws Exception {
+        Waiting.until(
+                "the archive is encoded",
+                InstalledCluster.TIMEOUT,
+                () ->
+                        cluster.ashlar("capacity").at("/pools/0/encoded/liveBytes").asLong(0)
+                                >= ARCHIVE_BYTES);
+        for (int node : new int[] {1, 3}) {
+            assertThat(cluster.ssh(node, checksum(ARCHIVE))).isEqualTo(archived);
+            assertThat(cluster.refused(node, "ashlar snapshot delete " + ARCHIVE + " --yes"))
+                    .contains("locked");
+            assertThat(cluster.ssh(node, "ashlar lock show")).contains("1d");
+        }
+    }
+
+    @Test
+    @Order(5)
+    void theOldStripesSurviveTheLossOfEachNode() throws Exception {
+        for (int node = 1; node <= 3; node++) {
+            cluster.awaitNoWarning();
+            cluster.ssh(node, "systemctl stop ashlar");
+            assertThat(cluster.ssh(node % 3 + 1, checksum(ARCHIVE))).isEqualTo(archived);
+            cluster.ssh(node, "systemctl start ashlar");
+        }
+        cluster.awaitNoWarning();
+    }
+}
