@@ -18,6 +18,7 @@ declare -A SUITE_PACKAGES=(
     [deploy]="rpm"
     [integrations]="libio-socket-ssl-perl libjson-perl"
     [interfaces]="prometheus"
+    [soak]="gnuplot-nox"
 )
 
 # Packages that would start a service of the same name. Tests start their own servers.

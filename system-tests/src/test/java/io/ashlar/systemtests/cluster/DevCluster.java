@@ -198,11 +198,15 @@ public final class DevCluster implements AutoCloseable {
     private void signal(String signal, int... nodes) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("kill", signal));
         for (int node : nodes) {
-            // The first word is the process id, the second the time at which it was started.
-            Path file = directory.resolve("node" + node).resolve("pid");
-            command.add(Files.readString(file, StandardCharsets.UTF_8).split("\\s+")[0]);
+            command.add(Long.toString(pid(node)));
         }
         Program.run(COMMAND_TIMEOUT, Map.of(), command).orThrow();
+    }
+
+    public long pid(int node) throws IOException {
+        // The first word is the process id, the second the time at which it was started.
+        Path file = directory.resolve("node" + node).resolve("pid");
+        return Long.parseLong(Files.readString(file, StandardCharsets.UTF_8).split("\\s+")[0]);
     }
 
     /** Starts a node that is down; with options of {@code ashlar dev}, if any are given. */

@@ -25,7 +25,7 @@ public final class MirrorSite {
     public static final Duration TIMEOUT = Duration.ofMinutes(2);
     public static final int MIB = 1 << 20;
 
-    final String name;
+    public final String name;
     public DevCluster cluster;
     private final Path files;
     private final int portOffset;
@@ -59,6 +59,17 @@ public final class MirrorSite {
     /** Makes node 3 a witness, before the first start. */
     public MirrorSite withWitness() {
         options.add("--witness");
+        use(build);
+        return this;
+    }
+
+    /** Sets an option of {@code ashlar dev}, before the first start. */
+    public MirrorSite with(String option, String value) {
+        if (options.contains(option)) {
+            options.set(options.indexOf(option) + 1, value);
+        } else {
+            options.addAll(List.of(option, value));
+        }
         use(build);
         return this;
     }

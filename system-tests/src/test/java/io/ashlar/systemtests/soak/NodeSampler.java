@@ -1,0 +1,121 @@
+package io.ashlar.systemtests.soak;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.systemtests.cluster.DevCluster;
+import io.ashlar.systemtests.cluster.Program;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Samples the process and the files of a cluster's node 1. */
+final class NodeSampler {
+    private static final double MIB = 1 << 20;
+    private static final Path JCMD = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+
+    private final String name;
+    private final DevCluster cluster;
+    private final Administrator admin;
+    private final long pid;
+    private final Path results;
+
+    /**
+     * @param results gets a class histogram of each sample, to show what has grown
+     */
+    NodeSampler(String name, DevCluster cluster, Path results) throws IOException {
+        this.name = name;
+        this.cluster = cluster;
+        this.admin = new Administrator(cluster);
+        this.pid = cluster.pid(1);
+        this.results = results;
+    }
+
+    void sample(Curves curves, double minute) throws IOException, InterruptedException {
+        assertThat(cluster.pid(1)).as("the process of the sampled node").isEqualTo(pid);
+        Path process = Path.of("/proc", Long.toString(pid));
+        String status = Files.readString(process.resolve("status"));
+        File directory = cluster.directory().resolve("node1").toFile();
+        String state = admin.get("/v1/recovery/backup").required("contents").asString();
+
+        curves.add(Quantity.HEAP, name, minute, liveHeapBytes(minute) / MIB);
+        curves.add(Quantity.RESIDENT, name, minute, number(status, "VmRSS:\\s+(\\d+) kB") / 1024.0);
+        curves.add(
+                Quantity.DESCRIPTORS,
+                name,
+                minute,
+                children(process.resolve("fd").toFile()).length);
+        curves.add(Quantity.THREADS, name, minute, (double) number(status, "Threads:\\s+(\\d+)"));
+        curves.add(
+                Quantity.INDEX,
+                name,
+                minute,
+                presentBytes(directory, NodeSampler::isOfRocksDb) / MIB);
+        curves.add(
+                Quantity.RAFT_LOG,
+                name,
+                minute,
+                presentBytes(directory, file -> file.getName().startsWith("log_")) / MIB);
+        curves.add(
+                Quantity.CONTROL_STATE,
+                name,
+                minute,
+                Base64.getDecoder().decode(state).length / 1024.0);
+    }
+
+    /** A histogram is made after a full collection. */
+    private long liveHeapBytes(double minute) throws IOException, InterruptedException {
+        String histogram =
+                Program.run(
+                                Duration.ofMinutes(1),
+                                JCMD.toString(),
+                                "-J-XX:TieredStopAtLevel=1",
+                                Long.toString(pid),
+                                "GC.class_histogram")
+                        .orThrow()
+                        .output();
+        Files.writeString(
+                results.resolve("heap-%s-%03d.txt".formatted(name, (int) minute)), histogram);
+        return number(histogram, "Total\\s+\\d+\\s+(\\d+)");
+    }
+
+    private static long number(String text, String pattern) {
+        Matcher found = Pattern.compile("(?m)^" + pattern).matcher(text);
+        assertThat(found.find()).as("%s in %s", pattern, text).isTrue();
+        return Long.parseLong(found.group(1));
+    }
+
+    private static boolean isOfRocksDb(File file) {
+        return new File(file.getParentFile(), "CURRENT").exists();
+    }
+
+    /** Fails for none, which would pass as level. */
+    private static long presentBytes(File directory, Predicate<File> counts) {
+        long bytes = bytes(directory, counts);
+        assertThat(bytes).as("bytes of the sampled files").isPositive();
+        return bytes;
+    }
+
+    /** With {@link File}, a file that is deleted meanwhile counts as empty. */
+    private static long bytes(File directory, Predicate<File> counts) {
+        long bytes = 0;
+        for (File file : children(directory)) {
+            if (file.isDirectory()) {
+                bytes += bytes(file, counts);
+            } else if (counts.test(file)) {
+                bytes += file.length();
+            }
+        }
+        return bytes;
+    }
+
+    private static File[] children(File directory) {
+        return Objects.requireNonNullElse(directory.listFiles(), new File[0]);
+    }
+}
