@@ -6,6 +6,10 @@
     dest: "{{ ashlar_node_upgrade_marker }}"
     mode: "0644"
 
+- name: Open the ports that earlier releases did not use
+  ansible.builtin.import_tasks: firewall.yml
+  when: ashlar_open_firewall | bool
+
 - name: Stop the node gracefully
   ansible.builtin.systemd:
     name: ashlar

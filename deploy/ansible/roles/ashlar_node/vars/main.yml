@@ -23,7 +23,7 @@ ashlar_node_indexes: "{{ ashlar_node_data_disks | selectattr('index', 'defined')
 ashlar_node_devices_declared: "{{ ashlar_node_disks | selectattr('device', 'defined') | list }}"
 ashlar_node_any_new: "{{ ansible_play_hosts | map('extract', hostvars, ['ashlar_node_file', 'stat', 'exists']) | reject | list | length > 0 }}"
 # More than the deadlines of 'ashlar check' add up to, with 24 disks.
-ashlar_node_check_seconds: "{{ 900 + 45 * groups['ashlar_nodes'] | length }}"
+ashlar_node_check_seconds: "{{ 900 + 50 * groups['ashlar_nodes'] | length }}"
 ashlar_node_paths_and_parents: |-
   {% set paths = [] %}
   {% for disk in ashlar_node_disks %}

@@ -24,6 +24,9 @@ final class Benchmark {
     /** A slow cluster is measured on the part that it has filled by then. */
     private static final Duration FILL_TIME = Duration.ofMinutes(1);
 
+    /** The initiator's own timeout does not cover a blocked write, or a node that only pings. */
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(25);
+
     private static final long REFRESH_MILLIS = 200;
 
     private record Run(long[] latencies, long nanos, long cpuNanos) {}
@@ -76,12 +79,24 @@ final class Benchmark {
         long began = System.nanoTime();
         long before = session.initiator().completed();
         FutureTask<Run> load = start(() -> load(workload, span, time, commandsMax));
+        long seen = before;
+        long seenNanos = began;
         while (true) {
             try {
                 return load.get(REFRESH_MILLIS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException _) {
+                long completed = session.initiator().completed();
+                if (completed != seen) {
+                    seen = completed;
+                    seenNanos = System.nanoTime();
+                } else if (System.nanoTime() - seenNanos > STALL_TIMEOUT.toNanos()) {
+                    throw volume.failure(
+                            session.node(),
+                            new IOException(
+                                    "no command completed in " + STALL_TIMEOUT.toSeconds() + " s"));
+                }
                 double nanos = (double) (System.nanoTime() - began);
-                double done = (double) (session.initiator().completed() - before);
+                double done = (double) (completed - before);
                 progress.show(
                         Math.max(nanos / time.toNanos(), done / commandsMax),
                         Math.round(done * 1e9 / nanos) + "/s");

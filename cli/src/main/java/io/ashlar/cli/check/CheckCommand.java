@@ -101,10 +101,8 @@ public final class CheckCommand implements Callable<Integer> {
                     options.configuration()
                             .map(file -> ClusterPorts.probe(file, findings::add))
                             .orElse(List.of());
-            if (servers.isEmpty()) {
-                note(
-                        "throughput, full-size frames and the other clocks are checked only with --servers");
-            }
+            note(
+                    "throughput, full-size frames and the other clocks are checked only with other servers in --servers");
         } else {
             note(
                     "waiting up to %d s for 'ashlar check' on the other servers"
@@ -139,6 +137,13 @@ public final class CheckCommand implements Callable<Integer> {
                 .forEach(each -> probe.measure(each, Disk.Use.INDEX).ifPresent(disks::add));
         plan.dataDirectories()
                 .forEach(each -> probe.measure(each, Disk.Use.DATA).ifPresent(disks::add));
+        if (!plan.isWitness() && plan.dataDirectories().isEmpty()) {
+            findings.add(
+                    Finding.notChecked(
+                            "data disks",
+                            "the configuration lists none",
+                            "Write dataDirectories as a list of paths."));
+        }
         findings.addAll(DiskRules.of(disks));
         return disks;
     }

@@ -8,6 +8,7 @@ import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.NodePort;
 import io.ashlar.common.HostPort;
 import io.ashlar.security.CredentialException;
+import io.netty.util.NetUtil;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +49,11 @@ final class ClusterPorts {
             add(endpoints, NodePort.ISCSI, addresses.iscsiPortals());
             add(endpoints, NodePort.NVME, addresses.nvmePortals());
         }
+        return probe(endpoints, isWitness);
+    }
+
+    /** The first endpoint has the server's address for other nodes. */
+    static Peer probe(List<Endpoint> endpoints, boolean isWitness) {
         String host = endpoints.getFirst().address().host();
         List<Peer.Link> links =
                 Parallel.map(
@@ -58,7 +64,8 @@ final class ClusterPorts {
                                                 endpoint.address().host().equals(host))
                                         .reach()
                                         .result());
-        return new Peer(host, isWitness, 0, null, links);
+        return new Peer(
+                NetUtil.toAddressString(endpoints.getFirst().host()), isWitness, 0, null, links);
     }
 
     private static void add(List<Endpoint> endpoints, NodePort port, List<String> addresses) {

@@ -15,7 +15,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -122,7 +121,7 @@ final class DiskProbe {
                 disks.stream()
                         .anyMatch(disk ->
                                 KernelFile.text(disk.resolve("queue/rotational")).equals("1")),
-                leastSafeCache(disks),
+                WriteCache.of(device, disks),
                 fsync(directory));
     }
 
@@ -151,14 +150,6 @@ final class DiskProbe {
                     .flatMap(unit -> KernelFile.text(unit).lines())
                     .anyMatch(line -> line.strip().equals("Where=" + point));
         }
-    }
-
-    private static WriteCache leastSafeCache(Collection<Path> disks) throws IOException {
-        Stream.Builder<WriteCache> caches = Stream.builder();
-        for (Path disk : disks) {
-            caches.add(WriteCache.of(disk));
-        }
-        return caches.build().max(Comparator.naturalOrder()).orElse(WriteCache.UNKNOWN);
     }
 
     /** Overwrites allocated blocks, as a node's journal does. */

@@ -3,6 +3,7 @@ package io.ashlar.cli.check;
 import io.ashlar.cli.check.Finding.Code;
 import io.ashlar.cli.text.Words;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -168,7 +169,9 @@ final class DiskRules {
         }
         disks.stream()
                 .takeWhile(other -> !other.equals(disk))
-                .filter(other -> other.fileSystemId() == disk.fileSystemId())
+                .filter(other ->
+                        other.fileSystemId() == disk.fileSystemId()
+                                || !Collections.disjoint(other.devices(), disk.devices()))
                 .map(Disk::directory)
                 .findFirst()
                 .or(() -> Optional.of("/").filter(disk.mountPoint()::equals))
@@ -176,7 +179,7 @@ final class DiskRules {
                         warn(
                                 Code.DISK_SHARED,
                                 disk,
-                                "it shares a file system with " + other,
+                                "it shares a disk with " + other,
                                 "They compete for space and fsyncs, and fail together.",
                                 "Mount a disk of its own there."));
     }

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a server tells the others about itself. With 8 fabrics it has less than 800 bytes, so that
+ * What a server tells the others about itself. With 8 fabrics it has less than 1,100 bytes, so that
  * it passes a link that drops full-size frames.
  *
  * @param megabits the speed of its interface for other nodes; 0 if that is unknown
@@ -30,7 +30,7 @@ record Greeting(boolean isWitness, int megabits, List<Listener> listeners) {
         out.writeInt(megabits);
         out.writeByte(listeners.size());
         for (Listener listener : listeners) {
-            byte[] address = listener.endpoint.address().socketAddress().getAddress().getAddress();
+            byte[] address = listener.endpoint.host().getAddress();
             out.writeByte(PORTS.indexOf(listener.endpoint.port()));
             out.writeByte(address.length);
             out.write(address);

@@ -1,8 +1,11 @@
 package io.ashlar.cli.check;
 
+import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.NodePort;
 import io.ashlar.cli.common.Waits;
 import io.ashlar.common.HostPort;
+import io.ashlar.common.Reason;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -12,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Measures the links to other servers that run the check at the same time, and answers theirs.
@@ -65,20 +69,40 @@ final class JointCheck {
 
     private List<Greeting.Listener> listen(Responder responder) {
         List<Greeting.Listener> listeners = new ArrayList<>();
-        List<Endpoint> endpoints = new ArrayList<>(plan.endpoints());
-        endpoints.addFirst(new Endpoint(NodePort.CHECK, checkAddress(own)));
-        for (Endpoint endpoint : endpoints) {
+        var check = new Endpoint(NodePort.CHECK, checkAddress(own));
+        try {
+            responder.listen(check);
+        } catch (IOException e) {
+            throw CliException.failed(
+                    "cannot listen on %s: %s; wait until an earlier 'ashlar check' has ended, or correct the address"
+                            .formatted(check.address(), Reason.of(e)));
+        }
+        listeners.add(listener(check, true));
+        for (Endpoint endpoint : Stream.concat(plan.endpoints().stream(), fabrics()).toList()) {
             // A stopped node could not start while its ports are taken.
-            boolean isResponder = !plan.isConfigured() || endpoint.port() == NodePort.CHECK;
+            boolean isResponder = !plan.isConfigured() || endpoint.port() == NodePort.FABRIC_CHECK;
             if (isResponder
                     ? OwnPorts.bind(responder, endpoint, findings)
                     : OwnPorts.isListening(endpoint, findings)) {
-                InetAddress address = endpoint.address().socketAddress().getAddress();
-                int mtu = Nic.with(address).map(Nic::mtu).orElse(0);
-                listeners.add(new Greeting.Listener(endpoint, mtu, isResponder));
+                listeners.add(listener(endpoint, isResponder));
             }
         }
         return listeners;
+    }
+
+    /** The check's port at each further address of a node. */
+    private Stream<Endpoint> fabrics() {
+        return plan.endpoints().stream()
+                .filter(endpoint -> plan.isConfigured() && endpoint.port().isForClients())
+                .map(Endpoint::host)
+                .filter(host -> !host.equals(own))
+                .distinct()
+                .map(host -> new Endpoint(NodePort.FABRIC_CHECK, checkAddress(host)));
+    }
+
+    private static Greeting.Listener listener(Endpoint endpoint, boolean isResponder) {
+        int mtu = Nic.with(endpoint.host()).map(Nic::mtu).orElse(0);
+        return new Greeting.Listener(endpoint, mtu, isResponder);
     }
 
     private HostPort checkAddress(InetAddress server) {
@@ -97,13 +121,30 @@ final class JointCheck {
         } catch (IOException e) {
             findings.accept(
                     Finding.notChecked(
-                            peer.getHostAddress(),
+                            NetUtil.toAddressString(peer),
                             "no 'ashlar check' answers at %s: %s"
                                     .formatted(checkAddress(peer), LinkProbe.describe(e)),
                             "Start it there at the same time, with this server in its --servers. If it ran, open port %d between the servers."
                                     .formatted(checkPort)));
-            return Optional.empty();
+            return probeWithoutCheck(peer);
         }
+    }
+
+    /** A node of an older release has no check. Empty if nothing listens on its usual ports. */
+    private Optional<Peer> probeWithoutCheck(InetAddress peer) {
+        int offset = checkPort - NodePort.CHECK.number();
+        List<Endpoint> endpoints =
+                NodePort.BETWEEN_NODES.stream()
+                        .map(port ->
+                                new Endpoint(
+                                        port,
+                                        new HostPort(
+                                                peer.getHostAddress(), port.number() + offset)))
+                        .toList();
+        // It may be a witness, so it gets the limits of one.
+        return Optional.of(ClusterPorts.probe(endpoints, true))
+                .filter(found ->
+                        found.ports().stream().anyMatch(port -> port.state() == Peer.State.OPEN));
     }
 
     private CheckConnection awaitResponder(InetAddress peer) throws IOException {
@@ -151,19 +192,17 @@ final class JointCheck {
         List<LinkProbe> probes =
                 Parallel.map(
                         greeting.listeners(),
-                        listener -> {
-                            InetAddress address =
-                                    listener.endpoint().address().socketAddress().getAddress();
-                            return new LinkProbe(listener, address.equals(peer)).reach();
-                        });
+                        listener ->
+                                new LinkProbe(listener, listener.endpoint().host().equals(peer))
+                                        .reach());
         boolean hasWitness = plan.isWitness() || greeting.isWitness();
         for (LinkProbe probe : probes) {
             control.ping(); // fails if the other server has gone, whose ports are then not blamed
-            probe.measure(hasWitness ? 0 : NetworkRules.BYTES_PER_SECOND_MIN);
+            probe.measure(!hasWitness);
         }
         control.ping();
         return new Peer(
-                peer.getHostAddress(),
+                NetUtil.toAddressString(peer),
                 greeting.isWitness(),
                 greeting.megabits(),
                 offsetMillis,

@@ -13,11 +13,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Measures the path to one port of another server. Not thread-safe. */
 final class LinkProbe {
-    /** IP, TCP and TCP's timestamps. */
-    private static final int IPV4_HEADER_BYTES = 52;
+    /** Those of IP and TCP. */
+    private static final int IPV4_HEADER_BYTES = 40;
 
-    private static final int IPV6_HEADER_BYTES = 72;
+    private static final int IPV6_HEADER_BYTES = 60;
 
+    /** TCP's timestamps, which are on by default. */
+    private static final int OPTION_BYTES = 12;
+
+    private static final int MTU_MIN = 576;
     private static final int PINGS_MAX = 20;
     private static final int CONNECTS = 3;
     private static final Duration PING_TIME = Duration.ofMillis(200);
@@ -44,7 +48,7 @@ final class LinkProbe {
     /** Finds the port's state. This can wait for timeouts, and sends little. */
     LinkProbe reach() {
         Endpoint endpoint = listener.endpoint();
-        InetAddress address = endpoint.address().socketAddress().getAddress();
+        InetAddress address = endpoint.host();
         if (endpoint.port().isForClients() && !isOnNodeAddress && !Nic.isOnLink(address)) {
             state = State.OTHER_NETWORK;
             return this;
@@ -85,37 +89,41 @@ final class LinkProbe {
             noteRoundTrip(connection.ping().roundTripMillis());
             mtu = mtuOf(connection.localAddress());
             state = State.FRAMES_LOST;
-            // One full segment first: Linux bridges forward larger GSO packets whatever their MTU.
+            // Single segments: Linux bridges forward larger GSO packets whatever their MTU.
             int headers = address instanceof Inet4Address ? IPV4_HEADER_BYTES : IPV6_HEADER_BYTES;
-            connection.echo(
-                    Math.clamp(
-                            Math.min(mtu, listener.mtu()) - headers,
-                            CheckConnection.ECHO_HEADER_BYTES,
-                            CheckConnection.BLOCK_BYTES));
-            connection.echo(CheckConnection.BLOCK_BYTES / 2);
+            int segment = Math.clamp(Math.min(mtu, listener.mtu()), MTU_MIN, 0xFFFF) - headers;
+            connection.echo(segment - OPTION_BYTES);
+            connection.echo(segment);
             state = State.OK;
         }
     }
 
-    /**
-     * Measures the round trip and the throughput, which needs both servers' links to itself.
-     *
-     * @param expectedBytesPerSecond a lower throughput is measured again, for longer
-     */
-    void measure(long expectedBytesPerSecond) {
+    /** Measures the round trip and the throughput, which needs both servers' links to itself. */
+    void measure(boolean withThroughput) {
         if (state != State.OK) {
             return;
         }
         try (var connection = new CheckConnection(connect())) {
             noteRoundTrip(fastestPing(connection).roundTripMillis());
-            long rate = connection.bytesPerSecond(SEND_TIME);
-            bytesPerSecond =
-                    rate < expectedBytesPerSecond
-                            ? Math.max(rate, connection.bytesPerSecond(SECOND_SEND_TIME))
-                            : rate;
+            if (withThroughput) {
+                bytesPerSecond = throughput(connection);
+            }
         } catch (IOException e) {
             state = State.UNREACHABLE;
-            error = "the connection failed under load: " + describe(e);
+            error = "a further connection failed: " + describe(e);
+        }
+    }
+
+    /** A low rate is measured again, for longer. */
+    private static long throughput(CheckConnection connection) throws IOException {
+        long rate = 0;
+        try {
+            rate = connection.bytesPerSecond(SEND_TIME);
+            return rate < NetworkRules.BYTES_PER_SECOND_MIN
+                    ? Math.max(rate, connection.bytesPerSecond(SECOND_SEND_TIME))
+                    : rate;
+        } catch (SocketTimeoutException _) {
+            return rate;
         }
     }
 

@@ -37,6 +37,6 @@ record NodePlan(
     Stream<InetAddress> nodeAddresses() {
         return endpoints.stream()
                 .filter(endpoint -> !endpoint.port().isForClients())
-                .map(endpoint -> endpoint.address().socketAddress().getAddress());
+                .map(Endpoint::host);
     }
 }

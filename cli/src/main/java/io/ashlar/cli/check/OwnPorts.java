@@ -32,7 +32,7 @@ final class OwnPorts {
             String message = "cannot listen on %s: %s".formatted(endpoint, Reason.of(e));
             String remedy = "Stop what 'ss -tlnp' shows on that port, or correct the address.";
             findings.accept(
-                    endpoint.port() == NodePort.CHECK
+                    endpoint.port() == NodePort.FABRIC_CHECK
                             ? Finding.notChecked(endpoint.address(), message, remedy)
                             : Finding.critical(
                                     Code.PORT_UNAVAILABLE,

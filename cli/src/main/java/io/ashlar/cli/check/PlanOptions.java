@@ -17,6 +17,7 @@ import picocli.CommandLine.Option;
 
 /** The options that describe the node of this server, unless its configuration does. */
 final class PlanOptions {
+    private static final int PORT_OFFSET_MAX = 0xFFFF - NodePort.NVME_DISCOVERY.number();
     private static final List<String> OF_NEW_NODE =
             List.of("--data", "--index", "--metadata", "--witness", "--address", "--host-address");
 
@@ -89,8 +90,9 @@ final class PlanOptions {
      * @param needsDisks whether the disks are to be checked
      */
     NodePlan plan(Invocation invocation, List<InetAddress> servers, boolean needsDisks) {
-        if (portOffset < 0 || number(NodePort.NVME_DISCOVERY) > 0xFFFF) {
-            throw invocation.usage("--port-offset " + portOffset + ": give 0 to 57526");
+        if (portOffset < 0 || portOffset > PORT_OFFSET_MAX) {
+            throw invocation.usage(
+                    "--port-offset " + portOffset + ": give 0 to " + PORT_OFFSET_MAX);
         }
         Optional<Path> file = configuration();
         if (file.isPresent()) {
@@ -140,8 +142,7 @@ final class PlanOptions {
 
     private List<Endpoint> endpoints(InetAddress own) {
         List<Endpoint> endpoints = new ArrayList<>();
-        Stream.of(NodePort.DATA, NodePort.LIVENESS, NodePort.RAFT, NodePort.API)
-                .forEach(port -> endpoints.add(endpoint(port, own)));
+        NodePort.BETWEEN_NODES.forEach(port -> endpoints.add(endpoint(port, own)));
         if (!isWitness) {
             for (InetAddress host : hostAddresses.isEmpty() ? List.of(own) : hostAddresses) {
                 Stream.of(NodePort.ISCSI, NodePort.NVME, NodePort.NVME_DISCOVERY)

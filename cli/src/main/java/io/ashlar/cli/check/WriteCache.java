@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** A disk's write cache, from the safest state to the least safe. */
@@ -21,9 +24,22 @@ enum WriteCache {
     NOT_FLUSHED;
 
     /**
-     * @param disk the sysfs directory of a whole disk
+     * The least safe state among the disks of a device. The arguments are sysfs directories.
+     *
+     * @param device such as a logical volume, which can be set to drop flushes too
      */
-    static WriteCache of(Path disk) throws IOException {
+    static WriteCache of(Path device, Collection<Path> disks) throws IOException {
+        SortedSet<WriteCache> states = new TreeSet<>();
+        for (Path disk : disks) {
+            states.add(of(disk));
+        }
+        if (states.contains(VOLATILE) && of(device) == NONE) {
+            return NOT_FLUSHED;
+        }
+        return states.isEmpty() ? UNKNOWN : states.last();
+    }
+
+    private static WriteCache of(Path disk) throws IOException {
         return switch (KernelFile.text(disk.resolve("queue/write_cache"))) {
             case "write back" -> VOLATILE;
             case "write through" -> reportsVolatileCache(disk) ? NOT_FLUSHED : NONE;

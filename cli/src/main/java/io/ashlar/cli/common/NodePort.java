@@ -1,8 +1,14 @@
 package io.ashlar.cli.common;
 
+import java.util.List;
+
 /** The TCP ports of a server (docs/install.md, "Ports"). */
 public enum NodePort {
     CHECK("check", 7463, false),
+
+    /** On a portal's address, whose own ports a node has. */
+    FABRIC_CHECK("check", 7463, true),
+
     DATA("data", 7460, false),
     LIVENESS("liveness", 7461, false),
     RAFT("raft", 7462, false),
@@ -11,6 +17,8 @@ public enum NodePort {
     NVME("nvme", 4420, true),
     NVME_DISCOVERY("nvmeDiscovery", 8009, true),
     NBD("nbd", 10809, true);
+
+    public static final List<NodePort> BETWEEN_NODES = List.of(DATA, LIVENESS, RAFT, API);
 
     private final String key;
     private final int number;

@@ -20,6 +20,7 @@ class DiskCheckTest {
     @TempDir private Path directory;
     private final List<Finding> findings = new ArrayList<>();
 
+    /** Ids with the same last digit are on one disk. */
     private static Disk disk(
             int id,
             String fileSystem,
@@ -39,7 +40,7 @@ class DiskCheckTest {
                 fstab != null,
                 1L << 40,
                 1L << 39,
-                List.of("sd" + id),
+                List.of("sd" + id % 10),
                 true,
                 isHdd,
                 cache,
@@ -111,7 +112,27 @@ class DiskCheckTest {
         Files.createDirectories(disk.resolve(attribute).getParent());
         Files.writeString(disk.resolve("queue/write_cache"), kernel + "\n");
         Files.writeString(disk.resolve(attribute), value + "\n");
-        assertThat(WriteCache.of(disk)).isEqualTo(expected);
+        assertThat(WriteCache.of(disk, List.of(disk))).isEqualTo(expected);
+    }
+
+    @Test
+    void aLogicalVolumeCanDropTheFlushesOfItsDisk() throws IOException {
+        Files.writeString(
+                Files.createDirectories(directory.resolve("dm-0/queue")).resolve("write_cache"),
+                "write through");
+        Files.writeString(
+                Files.createDirectories(directory.resolve("sda/queue")).resolve("write_cache"),
+                "write back");
+        assertThat(WriteCache.of(directory.resolve("dm-0"), List.of(directory.resolve("sda"))))
+                .isEqualTo(WriteCache.NOT_FLUSHED);
+    }
+
+    @Test
+    void twoFileSystemsOnOneDiskAreNamed() {
+        assertThat(DiskRules.of(List.of(ssd(1, 0.1), ssd(2, 0.1), ssd(11, 0.1))))
+                .singleElement()
+                .extracting(Finding::message)
+                .isEqualTo("it shares a disk with /srv/1");
     }
 
     private DiskProbe probe(Path fstab, Duration timeout) {

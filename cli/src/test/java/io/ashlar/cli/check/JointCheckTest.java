@@ -29,10 +29,10 @@ class JointCheckTest {
 
     @BeforeEach
     void choosePorts() throws IOException {
-        try (var one = new ServerSocket(0, 1, address(1));
-                var other = new ServerSocket(0, 1, address(1))) {
-            checkPort = one.getLocalPort();
-            dataPort = other.getLocalPort();
+        try (var free = new ServerSocket(0, 1, address(1))) {
+            // These addresses are the test's own, so the other ports are free too.
+            checkPort = free.getLocalPort();
+            dataPort = checkPort + NodePort.DATA.number() - NodePort.CHECK.number();
         }
     }
 
@@ -75,6 +75,50 @@ class JointCheckTest {
     void aServerThatRunsNoCheckIsNotTakenForGood() {
         assertThat(check(1, 2, false, Duration.ofMillis(1))).isEmpty();
         assertThat(findings).extracting(Finding::code).containsExactly(Code.NOT_CHECKED);
+    }
+
+    @Test
+    void theNodeOfAnOlderReleaseStillHasItsPortsChecked() throws IOException {
+        try (var node = new ServerSocket(dataPort, 10, address(2))) {
+            assertThat(check(1, 2, false, Duration.ofMillis(1)).getFirst().ports())
+                    .extracting(Peer.Link::state)
+                    .containsExactly(
+                            State.OPEN, State.UNREACHABLE, State.UNREACHABLE, State.UNREACHABLE);
+        }
+    }
+
+    @Test
+    void theHostsFabricOfANodeIsMeasuredToo() {
+        List<List<Peer>> all =
+                Parallel.map(
+                        List.of(1, 2),
+                        server -> {
+                            var portal =
+                                    new Endpoint(
+                                            NodePort.ISCSI,
+                                            new HostPort(
+                                                    address(10 + server).getHostAddress(),
+                                                    dataPort));
+                            var plan =
+                                    new NodePlan(
+                                            true,
+                                            false,
+                                            Path.of(""),
+                                            List.of(),
+                                            List.of(),
+                                            List.of(portal));
+                            return new JointCheck(
+                                            plan,
+                                            address(server),
+                                            List.of(address(3 - server)),
+                                            checkPort,
+                                            LONG,
+                                            findings::add)
+                                    .run();
+                        });
+        Peer.Link fabric = all.getFirst().getFirst().ports().getLast();
+        assertThat(fabric.address()).isEqualTo("127.0.91.12:" + checkPort);
+        assertThat(fabric.state()).isEqualTo(State.OK);
     }
 
     @Test

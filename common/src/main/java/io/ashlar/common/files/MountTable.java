@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,8 +38,10 @@ public record MountTable(Path declared, Path mounted) {
                 .max(Comparator.comparingInt(mount -> mount.point.getNameCount()));
     }
 
+    /** Does not access unrelated mount points, which may be hung. */
     public Optional<Mount> declaredAt(Path point) {
         return mounts(declared).stream()
+                .filter(mount -> Objects.equals(mount.point.getFileName(), point.getFileName()))
                 .filter(mount -> resolveLinks(mount.point).equals(point))
                 .findFirst();
     }

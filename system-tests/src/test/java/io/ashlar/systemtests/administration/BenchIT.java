@@ -191,6 +191,21 @@ final class BenchIT {
 
     @Test
     @Order(7)
+    void aPausedOwnerEndsTheRun() throws Exception {
+        Process process = startLongRun();
+        int owner = cluster.owner(1, scratchVolume());
+        cluster.pauseNode(owner);
+        try {
+            assertThat(process.waitFor(TIMEOUT)).isTrue();
+        } finally {
+            cluster.resumeNode(owner);
+        }
+        assertThat(files.resolve("errors")).content().contains("no command completed");
+        assertNothingIsLeft(owner % 3 + 1);
+    }
+
+    @Test
+    @Order(8)
     void theNextRunNamesWhatAKillHasLeft() throws Exception {
         Program.end(startLongRun());
         String left = scratchVolume();

@@ -153,8 +153,9 @@ final class CheckIT {
         addServer(4);
         SERVERS.setMtu(node(4), 1500, 1500);
         ssh(4, BLOCK.formatted("add"));
+        Files.writeString(node(4).root().resolve("root/.bashrc"), WRONG_CLOCK);
         Program.Result play = ansible.play("add-node.yml", "--limit", "store4");
-        List<String> expected = new ArrayList<>();
+        List<String> expected = new ArrayList<>(List.of("WARNING CLOCK_SKEW on store4, server"));
         for (int id = 1; id <= 3; id++) {
             expected.add("WARNING MTU_DIFFERS on store4, " + node(id).address());
             expected.add("WARNING MTU_DIFFERS on store" + id + ", " + node(4).address());
@@ -163,13 +164,22 @@ final class CheckIT {
         assertThat(findings(play)).as("%s", play).containsExactlyInAnyOrderElementsOf(expected);
         assertThat(node(4).root().resolve("etc/ashlar/node.yaml")).doesNotExist();
 
-        ansible.set("ashlar_check_ignore", "MTU_DIFFERS,PORT_UNREACHABLE");
+        ansible.set("ashlar_check_ignore", "MTU_DIFFERS,PORT_UNREACHABLE,CLOCK_SKEW");
         assertThat(findings(ansible.play("check.yml", "--limit", "store4").orThrow())).isEmpty();
+    }
+
+    @Test
+    @Order(5)
+    void aClosedFirewallStopsTheInstallation() throws Exception {
+        ssh(4, "ip rule add priority 101 ipproto tcp sport 7000-9000 blackhole");
+        assertThat(findings(ansible.play("add-node.yml", "--limit", "store4")))
+                .contains("CRITICAL NOT_CHECKED on store1, " + node(4).address());
+        assertThat(node(4).root().resolve("etc/ashlar/node.yaml")).doesNotExist();
     }
 
     /** The packaged runtime has all that {@code ashlar bench} needs, and root needs no login. */
     @Test
-    @Order(5)
+    @Order(6)
     void theInstalledClusterCanBeMeasured() throws Exception {
         JsonNode report =
                 JsonMapper.shared()
