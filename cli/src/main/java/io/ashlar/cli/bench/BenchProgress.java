@@ -19,7 +19,7 @@ final class BenchProgress implements AutoCloseable {
     }
 
     void begin(String name) {
-        title = "%d/%d %s".formatted(++step, steps, name);
+        title = "%s/%s %s".formatted(++step, steps, name);
         if (!isTerminal) {
             out.println(title);
         }

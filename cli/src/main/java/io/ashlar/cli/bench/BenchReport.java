@@ -65,7 +65,7 @@ record BenchReport(
                         .column("WORKLOAD", Result::name)
                         .column("LIMITED BY", each -> each.limit.message())
                         .render();
-        return "%s of pool %s, over %s through node %d at %s; %d s each, times in ms%n%n%s%s%n%s"
+        return "%s of pool %s, over %s through node %s at %s; %s s each, times in ms%n%n%s%s%n%s"
                 .formatted(
                         Words.size(bytes),
                         pool,

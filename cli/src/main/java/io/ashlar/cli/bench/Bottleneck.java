@@ -53,7 +53,7 @@ record Bottleneck(Component component, String message) {
         double total = shares(stages, client).mapToDouble(Share::millis).sum();
         return new Bottleneck(
                 largest.component,
-                "%d %%: %s"
+                "%s %%: %s"
                         .formatted(
                                 Math.round(100 * largest.millis / total),
                                 describe(largest.component, workload, isLocal)));

@@ -101,7 +101,7 @@ public final class ScratchVolume implements AutoCloseable {
         List<String> portals = isNvme ? owner.nvmePortals() : owner.iscsiPortals();
         if (portals.isEmpty()) {
             throw CliException.failed(
-                    "node %d does not serve NVMe/TCP; use --protocol iscsi"
+                    "node %s does not serve NVMe/TCP; use --protocol iscsi"
                             .formatted(volume.owner()));
         }
         Schemas.Status status = client.call(Api.showStatus());
@@ -115,7 +115,7 @@ public final class ScratchVolume implements AutoCloseable {
             }
         }
         throw CliException.failed(
-                "cannot connect to node %d at %s; run this on a machine in the hosts' network"
+                "cannot connect to node %s at %s; run this on a machine in the hosts' network"
                         .formatted(volume.owner(), String.join(", ", failures)));
     }
 
@@ -149,7 +149,7 @@ public final class ScratchVolume implements AutoCloseable {
         return CliException.failed(
                 isClosed
                         ? "interrupted"
-                        : "the load through node %d ended: %s; see 'ashlar health'"
+                        : "the load through node %s ended: %s; see 'ashlar health'"
                                 .formatted(node, Reason.of(e)));
     }
 

@@ -29,6 +29,6 @@ record Workload(boolean isWrite, int bytes, int depth) {
     }
 
     String name() {
-        return "%s %d KiB, depth %d".formatted(isWrite ? "write" : "read", bytes >> 10, depth);
+        return "%s %s KiB, depth %s".formatted(isWrite ? "write" : "read", bytes >> 10, depth);
     }
 }

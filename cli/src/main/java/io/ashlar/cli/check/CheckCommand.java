@@ -105,7 +105,7 @@ public final class CheckCommand implements Callable<Integer> {
                     "throughput, full-size frames and the other clocks are checked only with other servers in --servers");
         } else {
             note(
-                    "waiting up to %d s for 'ashlar check' on the other servers"
+                    "waiting up to %s s for 'ashlar check' on the other servers"
                             .formatted(waitSeconds));
             peers =
                     new JointCheck(

@@ -44,7 +44,7 @@ record CheckReport(
     private String serverLine() {
         return server == null
                 ? ""
-                : "%d cores, %s of memory, %d open files; clock: %s\n"
+                : "%s cores, %s of memory, %s open files; clock: %s\n"
                         .formatted(
                                 server.cores(),
                                 Words.size(server.memoryBytes()),

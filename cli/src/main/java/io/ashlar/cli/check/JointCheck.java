@@ -124,7 +124,7 @@ final class JointCheck {
                             NetUtil.toAddressString(peer),
                             "no 'ashlar check' answers at %s: %s"
                                     .formatted(checkAddress(peer), LinkProbe.describe(e)),
-                            "Start it there at the same time, with this server in its --servers. If it ran, open port %d between the servers."
+                            "Start it there at the same time, with this server in its --servers. If it ran, open port %s between the servers."
                                     .formatted(checkPort)));
             return probeWithoutCheck(peer);
         }

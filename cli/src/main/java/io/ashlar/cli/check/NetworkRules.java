@@ -97,7 +97,7 @@ final class NetworkRules {
                 Finding.critical(
                         Code.FRAMES_LOST,
                         peer.address(),
-                        "small frames reach %s and come back, but those for an MTU of %d do not"
+                        "small frames reach %s and come back, but those for an MTU of %s do not"
                                 .formatted(names(lossy), Math.min(first.mtu(), first.peerMtu())),
                         "Heartbeats pass and data does not.",
                         "Raise the MTU of the switch ports between the servers, or lower that of all servers."),
@@ -113,7 +113,7 @@ final class NetworkRules {
                                 Finding.warning(
                                         Code.MTU_DIFFERS,
                                         peer.address(),
-                                        "the MTU is %d here, and %d at %s"
+                                        "the MTU is %s here, and %s at %s"
                                                 .formatted(
                                                         link.mtu(), link.peerMtu(), link.address()),
                                         "TCP uses the smaller one, and RDMA can fail.",
@@ -133,7 +133,7 @@ final class NetworkRules {
                                 Finding.warning(
                                         Code.ROUND_TRIP_LONG,
                                         peer.address(),
-                                        "a round trip takes %s ms; the limit is %d ms"
+                                        "a round trip takes %s ms; the limit is %s ms"
                                                 .formatted(Words.decimal(millis, 1), (int) limit),
                                         isWitness || peer.witness()
                                                 ? "Failovers take longer."
@@ -173,7 +173,7 @@ final class NetworkRules {
                     Finding.warning(
                             Code.LINK_SPEED_LOW,
                             nic.name(),
-                            "it runs at %d Mbit/s, and the interface of %s at %d"
+                            "it runs at %s Mbit/s, and the interface of %s at %s"
                                     .formatted(
                                             nic.megabits(),
                                             faster.getFirst().address(),
@@ -202,7 +202,7 @@ final class NetworkRules {
                 Finding.critical(
                         Code.CLOCK_SKEW,
                         Finding.SERVER,
-                        "the clock is %s s %s those of %d of %d other servers"
+                        "the clock is %s s %s those of %s of %s other servers"
                                 .formatted(
                                         Words.decimal(Math.abs(millis) / 1000, 1),
                                         millis > 0 ? "behind" : "ahead of",

@@ -41,7 +41,7 @@ final class ServerRules {
                     Finding.warning(
                             Code.OPEN_FILES_LOW,
                             Finding.SERVER,
-                            "the node may open %d files".formatted(server.openFiles()),
+                            "the node may open %s files".formatted(server.openFiles()),
                             "It accepts fewer connections, or does not start.",
                             "Set LimitNOFILE=65536 in its unit, or 'ulimit -n 65536' without systemd."));
         }
@@ -52,7 +52,7 @@ final class ServerRules {
                     Finding.warning(
                             Code.MAP_COUNT_LOW,
                             Finding.SERVER,
-                            "vm.max_map_count is %d, for a heap of %s"
+                            "vm.max_map_count is %s, for a heap of %s"
                                     .formatted(server.mapCount(), Words.size(heap.bytes())),
                             "The garbage collector can run out of mappings, which ends the node.",
                             "Set vm.max_map_count = 1048576 in /etc/sysctl.d."));
