@@ -2,6 +2,7 @@ package io.ashlar.cli.check;
 
 import io.ashlar.cli.common.NodePort;
 import io.ashlar.common.HostPort;
+import io.netty.util.NetUtil;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -50,7 +51,7 @@ record Greeting(boolean isWitness, int megabits, List<Listener> listeners) {
                 throw new IOException("it runs another version of ashlar");
             }
             InetAddress host = InetAddress.getByAddress(in.readNBytes(in.readUnsignedByte()));
-            var address = new HostPort(host.getHostAddress(), in.readUnsignedShort());
+            var address = new HostPort(NetUtil.toAddressString(host), in.readUnsignedShort());
             listeners.add(
                     new Listener(
                             new Endpoint(PORTS.get(port), address),

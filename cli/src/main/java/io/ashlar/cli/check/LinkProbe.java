@@ -86,7 +86,7 @@ final class LinkProbe {
 
     private void echoFrames(InetAddress address) throws IOException {
         try (var connection = new CheckConnection(connect())) {
-            noteRoundTrip(connection.ping().roundTripMillis());
+            noteRoundTrip(fastestPing(connection).roundTripMillis());
             mtu = mtuOf(connection.localAddress());
             state = State.FRAMES_LOST;
             // Single segments: Linux bridges forward larger GSO packets whatever their MTU.

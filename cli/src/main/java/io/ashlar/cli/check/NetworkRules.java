@@ -29,6 +29,8 @@ final class NetworkRules {
     /** Beyond this, nodes refuse each other's new certificates. */
     private static final double CERTIFICATE_SKEW_MILLIS_MAX = Duration.ofDays(1).toMillis();
 
+    private static final int NAMED_PORTS_MAX = 4;
+
     private final boolean isWitness;
     private final List<Finding> findings = new ArrayList<>();
 
@@ -62,7 +64,9 @@ final class NetworkRules {
     }
 
     private static String names(List<Link> links) {
-        return Words.list(links, link -> link.address() + " (" + link.name() + ")");
+        List<Link> named = links.size() > NAMED_PORTS_MAX ? links.subList(0, 1) : links;
+        return Words.list(named, link -> link.address() + " (" + link.name() + ")")
+                + (named.size() < links.size() ? " and " + (links.size() - 1) + " more ports" : "");
     }
 
     /** Only the path between nodes decides whether the cluster works. */
@@ -97,8 +101,8 @@ final class NetworkRules {
                 Finding.critical(
                         Code.FRAMES_LOST,
                         peer.address(),
-                        "small frames reach %s and come back, but those for an MTU of %s do not"
-                                .formatted(names(lossy), Math.min(first.mtu(), first.peerMtu())),
+                        "small frames pass, and those for an MTU of %s are lost to or from %s"
+                                .formatted(Math.min(first.mtu(), first.peerMtu()), names(lossy)),
                         "Heartbeats pass and data does not.",
                         "Raise the MTU of the switch ports between the servers, or lower that of all servers."),
                 lossy);

@@ -30,7 +30,7 @@ final class CheckIT {
             Pattern.compile("(?:WARNING|CRITICAL) [A-Z_]+ on \\w+, [^:]+");
 
     /** The server answers nothing from that port, as behind a firewall that drops. */
-    private static final String BLOCK = "ip rule %s priority 100 ipproto tcp sport 7461 blackhole";
+    private static final String BLOCK = "ip rule %s priority 100 ipproto 6 sport 7461 blackhole";
 
     private static final String WRONG_CLOCK =
             """
@@ -134,7 +134,7 @@ final class CheckIT {
     @Test
     @Order(3)
     void oneNodeAloneFindsABlockedPort() throws Exception {
-        ssh(3, "ip rule add priority 100 ipproto tcp sport 3260 blackhole");
+        ssh(3, "ip rule add priority 100 ipproto 6 sport 3260 blackhole");
         Program.Result check = SERVERS.ssh(node(1), "ashlar check -o json");
         ssh(3, "ip rule del priority 100");
         assertThat(check.exitCode()).isEqualTo(1);
@@ -171,7 +171,7 @@ final class CheckIT {
     @Test
     @Order(5)
     void aClosedFirewallStopsTheInstallation() throws Exception {
-        ssh(4, "ip rule add priority 101 ipproto tcp sport 7000-9000 blackhole");
+        ssh(4, "ip rule add priority 101 ipproto 6 sport 7000-9000 blackhole");
         assertThat(findings(ansible.play("add-node.yml", "--limit", "store4")))
                 .contains("CRITICAL NOT_CHECKED on store1, " + node(4).address());
         assertThat(node(4).root().resolve("etc/ashlar/node.yaml")).doesNotExist();
