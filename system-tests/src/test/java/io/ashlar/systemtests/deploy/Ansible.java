@@ -2,6 +2,7 @@ package io.ashlar.systemtests.deploy;
 
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.deploy.Servers.Server;
+import io.ashlar.systemtests.packages.Packages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,6 +11,7 @@ import io.ashlar.systemtests.load.LoadPlan;
 import io.ashlar.systemtests.load.VerifyingLoad;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
+import io.ashlar.systemtests.packages.Packages;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;

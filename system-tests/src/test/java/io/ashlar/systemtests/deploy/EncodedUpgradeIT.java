@@ -3,6 +3,7 @@ package io.ashlar.systemtests.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.packages.Release;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,7 @@ package io.ashlar.systemtests.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.packages.Packages;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

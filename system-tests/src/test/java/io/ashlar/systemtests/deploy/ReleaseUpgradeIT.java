@@ -7,6 +7,8 @@ import io.ashlar.systemtests.cluster.NodeApi;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.guest.AuthenticatingHost;
+import io.ashlar.systemtests.packages.Packages;
+import io.ashlar.systemtests.packages.Release;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;

@@ -5,6 +5,7 @@ import io.ashlar.systemtests.cluster.TestNetworks;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.guest.AuthenticatingHost;
 import io.ashlar.systemtests.guest.GuestImage;
+import io.ashlar.systemtests.packages.Packages;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.deploy.Servers.Server;
+import io.ashlar.systemtests.packages.Packages;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.packages.NewerFormats;
+import io.ashlar.systemtests.packages.NewerPackage;
+import io.ashlar.systemtests.packages.Packages;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

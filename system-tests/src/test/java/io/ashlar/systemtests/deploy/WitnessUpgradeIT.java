@@ -3,6 +3,8 @@ package io.ashlar.systemtests.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.packages.Packages;
+import io.ashlar.systemtests.packages.Release;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

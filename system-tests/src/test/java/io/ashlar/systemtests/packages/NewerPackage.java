@@ -1,4 +1,4 @@
-package io.ashlar.systemtests.deploy;
+package io.ashlar.systemtests.packages;
 
 import io.ashlar.systemtests.cluster.Program;
 import java.io.IOException;
@@ -11,12 +11,12 @@ import java.util.List;
 /**
  * Builds a {@code .deb} with {@link NewerFormats}, by compiling the patched classes onto another.
  */
-final class NewerPackage {
+public final class NewerPackage {
     private static final Path JDK = Path.of(System.getProperty("java.home"), "bin");
 
     private NewerPackage() {}
 
-    static Path build(Path deb, Path directory) throws IOException, InterruptedException {
+    public static Path build(Path deb, Path directory) throws IOException, InterruptedException {
         Path root = Files.createDirectories(directory).resolve("root");
         Path lib = root.resolve("usr/lib/ashlar/lib");
         run("dpkg-deb", "--raw-extract", deb, root);
@@ -44,7 +44,7 @@ final class NewerPackage {
         return newer;
     }
 
-    static String versionOf(Path deb) throws IOException, InterruptedException {
+    public static String versionOf(Path deb) throws IOException, InterruptedException {
         return run("dpkg-deb", "--field", deb, "Version");
     }
 

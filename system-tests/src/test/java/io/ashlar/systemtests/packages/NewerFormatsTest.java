@@ -1,11 +1,11 @@
-package io.ashlar.systemtests.deploy;
+package io.ashlar.systemtests.packages;
 
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** {@link UpgradeIT} runs rarely; a change that breaks its patch is found here. */
+/** {@code UpgradeIT} runs rarely; a change that breaks its patch is found here. */
 class NewerFormatsTest {
     @Test
     void thePatchApplies() {

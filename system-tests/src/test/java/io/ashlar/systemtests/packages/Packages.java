@@ -1,4 +1,4 @@
-package io.ashlar.systemtests.deploy;
+package io.ashlar.systemtests.packages;
 
 import io.ashlar.systemtests.cluster.Program;
 import java.io.IOException;
@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /** What {@code bin/package} builds. */
-record Packages(Path tarball, Path deb, Optional<Path> rpm) {
-    static final Path HOME =
+public record Packages(Path tarball, Path deb, Optional<Path> rpm) {
+    public static final Path HOME =
             Path.of(System.getProperty("ashlar.home")).toAbsolutePath().normalize();
-    static final Path TARGET = Path.of(System.getProperty("ashlar.target")).toAbsolutePath();
+    public static final Path TARGET = Path.of(System.getProperty("ashlar.target")).toAbsolutePath();
 
     private static Packages built;
 
     /** Builds them once for all tests of a run. */
-    static Packages build() throws IOException, InterruptedException {
+    public static Packages build() throws IOException, InterruptedException {
         if (built != null) {
             return built;
         }

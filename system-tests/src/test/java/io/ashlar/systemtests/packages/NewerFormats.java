@@ -1,4 +1,4 @@
-package io.ashlar.systemtests.deploy;
+package io.ashlar.systemtests.packages;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,12 +10,12 @@ import java.util.List;
  * a command and a snapshot field that this tree cannot decode. Each is gated as a real one would
  * be.
  */
-final class NewerFormats {
+public final class NewerFormats {
     /** Host groups with this prefix are created by the new command. */
-    static final String GROUP_PREFIX = "next-";
+    public static final String GROUP_PREFIX = "next-";
 
     /** On a node's standard error, once it has received the new message. */
-    static final String RECEIVED = "received a heartbeat of the next wire version";
+    public static final String RECEIVED = "received a heartbeat of the next wire version";
 
     /** A text that occurs once in a source, and what replaces it; "@" stands for the text. */
     record Edit(String text, String replacement) {}
