@@ -80,7 +80,8 @@ final class ServerTlsContext extends SSLContext {
         @Override
         public Socket createSocket(Socket accepted, InputStream consumed, boolean autoClose)
                 throws IOException {
-            SSLSocket socket = (SSLSocket) plain.createSocket(accepted, consumed, autoClose);
+            // Helidon 4.5 passes false and then closes only the TLS socket, which leaks the other.
+            SSLSocket socket = (SSLSocket) plain.createSocket(accepted, consumed, true);
             socket.setEnabledProtocols(new String[] {ClusterTrust.PROTOCOL});
             socket.setWantClientAuth(true);
             return socket;

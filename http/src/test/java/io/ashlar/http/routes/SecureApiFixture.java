@@ -63,7 +63,7 @@ public abstract class SecureApiFixture {
     protected ApiSecurity security;
 
     @TempDir Path files;
-    ApiServer server;
+    protected ApiServer server;
 
     record Operation(String method, String path, String role) {}
 
