@@ -62,7 +62,7 @@ final class Curves {
                         .mapToDouble(Sample::value)
                         .sorted()
                         .toArray();
-        return values[quantity.isCompacted ? values.length - 1 : values.length / 2];
+        return values[(int) Math.round(quantity.quantile * (values.length - 1))];
     }
 
     /** Writes {@code curves.gnuplot}, which has all samples, and from it {@code soak.svg}. */

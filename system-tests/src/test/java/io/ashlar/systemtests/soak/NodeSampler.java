@@ -20,6 +20,9 @@ final class NodeSampler {
     private static final double MIB = 1 << 20;
     private static final Path JCMD = Path.of(System.getProperty("java.home"), "bin", "jcmd");
 
+    private static final Pattern FILLER =
+            Pattern.compile("(\\d+) +\\S*jdk[.]internal[.]vm[.]Filler");
+
     private final String name;
     private final DevCluster cluster;
     private final Administrator admin;
@@ -82,7 +85,13 @@ final class NodeSampler {
                         .output();
         Files.writeString(
                 results.resolve("heap-%s-%03d.txt".formatted(name, (int) minute)), histogram);
-        return number(histogram, "Total\\s+\\d+\\s+(\\d+)");
+        // The parallel collector leaves dead space in place, as filler objects.
+        long filler =
+                FILLER.matcher(histogram)
+                        .results()
+                        .mapToLong(row -> Long.parseLong(row.group(1)))
+                        .sum();
+        return number(histogram, "Total\\s+\\d+\\s+(\\d+)") - filler;
     }
 
     private static long number(String text, String pattern) {
