@@ -31,10 +31,10 @@ set -e
 head -c %d /dev/urandom > /root/archive.img
 {
     ashlar volume import /root/archive.img archive
+    ashlar pool set default --code 2+1 --cold-after 2s --force
     ashlar snapshot create archive sealed
     ashlar snapshot lock archive@sealed --for 1d
     ashlar lock set --delay 1d
-    ashlar pool set default --code 2+1 --cold-after 2s --force
 } >&2
 sha256sum < /root/archive.img
 """

@@ -74,7 +74,7 @@ final class Curves {
                         set output '%s'
                         set multiplot layout 3,3
                         set grid
-                        set key bottom right
+                        set key below
                         set xlabel 'minutes'
                         set xrange [0:*]
                         set yrange [0:*]

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.HdrHistogram.Histogram;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("soak")
 @Tag("needs.gnuplot-nox")
+@Tag("needs.qemu-utils")
+@Tag("needs.qemu-block-extra")
 final class SoakIT {
     private static final int MINUTES = Integer.getInteger("ashlar.minutes", 120);
     private static final int GIBIBYTES = Integer.getInteger("ashlar.gibibytes", 20);
@@ -38,6 +41,9 @@ final class SoakIT {
 
     /** Until then, the audit log and the other bounded histories are still filling. */
     private static final int JUDGED_FROM_MINUTES = 90;
+
+    /** More than the logs of 64 groups retain. A short run needs no full caches. */
+    private static final int CACHE_WRITES = MINUTES < JUDGED_FROM_MINUTES ? 1000 : 140_000;
 
     private static final Duration SAMPLE_PERIOD = Duration.ofMinutes(1);
     private static final Path RESULTS = Path.of(System.getProperty("ashlar.target"), "soak");
@@ -71,6 +77,8 @@ final class SoakIT {
                 .isGreaterThan(20 + 3L * GIBIBYTES / 2);
         source.start();
         destination.start();
+        fillCaches(source);
+        fillCaches(destination);
         admin = new Administrator(source.cluster);
         source.run("ashlar pool set default --code 2+1 --cold-after 1min --force");
         source.run("ashlar volume create archive --any-host --size " + GIBIBYTES + "GiB");
@@ -78,6 +86,19 @@ final class SoakIT {
         source.run(
                 "ashlar volume create history --any-host --encrypted --size "
                         + SnapshotChurn.BYTES);
+    }
+
+    /**
+     * The groups' logs and the cache of block locations are bounded, but at the soak's rate they
+     * would grow for hours. Each write adds an entry to both.
+     */
+    private static void fillCaches(MirrorSite site) throws Exception {
+        site.run("ashlar volume create filler --any-host --size 16GiB");
+        String writes = "qemu-img bench -w -f raw -d 32 -s 4k -S 64k -c " + CACHE_WRITES;
+        List<String> command = new ArrayList<>(List.of(writes.split(" ")));
+        command.add(site.cluster.url(site.cluster.owner(1, "filler"), site.lun("filler")));
+        System.out.print(Program.run(Duration.ofMinutes(20), Map.of(), command).orThrow().output());
+        site.run("ashlar volume delete filler --now --yes");
     }
 
     @AfterEach
