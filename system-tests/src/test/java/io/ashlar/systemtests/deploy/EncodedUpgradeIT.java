@@ -60,6 +60,8 @@ sha256sum < /root/archive.img
     @Test
     @Order(5)
     void theOldStripesSurviveTheLossOfEachNode() throws Exception {
+        // The mirror has failed over to the peer, which has no backup policy.
+        cluster.ssh(1, "ashlar health mute MIRROR_NO_BACKUP --for 1h");
         for (int node = 1; node <= 3; node++) {
             cluster.awaitNoWarning();
             cluster.ssh(node, "systemctl stop ashlar");
