@@ -20,8 +20,12 @@ import org.apache.ratis.util.TimeDuration;
  * them.
  */
 final class RatisProperties {
-    private static final String SEGMENT_BYTES = "16MB";
-    private static final String PREALLOCATED_BYTES = "4MB";
+    /**
+     * About 5,000 entries. Ratis purges only whole segments, and keeps their entries on the heap at
+     * several times their size.
+     */
+    private static final SizeInBytes SEGMENT_BYTES = SizeInBytes.valueOf("1MB");
+
     private static final int SNAPSHOTS_KEPT = 3;
 
     /**
@@ -96,9 +100,8 @@ final class RatisProperties {
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setCorruptionPolicy(
                 properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
-        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(SEGMENT_BYTES));
-        RaftServerConfigKeys.Log.setPreallocatedSize(
-                properties, SizeInBytes.valueOf(PREALLOCATED_BYTES));
+        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SEGMENT_BYTES);
+        RaftServerConfigKeys.Log.setPreallocatedSize(properties, SEGMENT_BYTES);
         RaftServerConfigKeys.setCloseThreshold(properties, time(CLOSE_AFTER_PAUSE));
     }
 
