@@ -64,6 +64,9 @@ public final class RocksStore implements AutoCloseable {
     /** Preallocated, because RocksDB stops all writes when it cannot append to its MANIFEST. */
     private static final long MANIFEST_STEP_BYTES_MAX = 4L << 20;
 
+    /** RocksDB's default is 1 GiB, all of which is replayed at the next start. */
+    private static final long MANIFEST_BYTES_MAX = 16 << 20;
+
     private static final long MANIFEST_STEP_BYTES_MIN = 16L << 10;
 
     /**
@@ -162,6 +165,7 @@ public final class RocksStore implements AutoCloseable {
                 // All column families on disk are of the same instant: see FlushStamp.
                 .setAtomicFlush(true)
                 .setManifestPreallocationSize(manifestStepBytes(config))
+                .setMaxManifestFileSize(MANIFEST_BYTES_MAX)
                 .setWalRecoveryMode(former.orElse(WALRecoveryMode.PointInTimeRecovery))
                 // Errors are permanent: the kernel drops the dirty pages after a failed fsync.
                 .setMaxBgErrorResumeCount(0)
