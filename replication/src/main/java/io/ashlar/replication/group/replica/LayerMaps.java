@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
  * group's shard.
  */
 public final class LayerMaps {
-    /** The heap that one group may use; a map of a merged chunk covers 4 MiB with 200 bytes. */
-    private static final int BYTES_MAX = 512 * 1024;
+    /** The heap that one group may use; a map of a merged chunk covers 4 MiB with 400 bytes. */
+    private static final int BYTES_MAX = 1 << 20;
 
-    private static final int MAP_BYTES = 200;
-    private static final int RUN_BYTES = 8;
+    private static final int MAP_BYTES = 400;
+    private static final int RUN_BYTES = 16;
     private static final int STAMP_BITS = 8;
     private static final int CANDIDATE_BITS = 11;
     private static final int VOLUMES_MAX = 4_096;
@@ -85,8 +85,10 @@ public final class LayerMaps {
         /** The first block of each run; empty while the map is loading. */
         int[] starts = {};
 
-        /** The layer that supplies each run; null for zeros. */
-        @Nullable ChunkId[] holders = {};
+        /** The volume whose layer supplies each run; null for zeros. */
+        @Nullable VolumeId[] volumes = {};
+
+        long[] layers = {};
 
         boolean isForgotten;
 
@@ -154,11 +156,12 @@ public final class LayerMaps {
         if (run + 1 < map.starts.length && map.starts[run + 1] < range.end()) {
             return null;
         }
-        ChunkId holder = map.holders[run];
-        return new Route(
-                map,
-                range,
-                holder == null ? range : new BlockRange(holder, range.first(), range.count()));
+        VolumeId volume = map.volumes[run];
+        if (volume == null) {
+            return new Route(map, range, range);
+        }
+        ChunkId holder = new ChunkId(volume, map.layers[run], map.index);
+        return new Route(map, range, new BlockRange(holder, range.first(), range.count()));
     }
 
     /** Reports a read that needed the layers below. The second one loads the chunk's map. */
@@ -169,7 +172,11 @@ public final class LayerMaps {
         if (frozen.size() > VOLUMES_MAX) {
             clear();
         }
+        long frozenBefore = frozen.getOrDefault(chunk.volume(), 0L);
         beneath.forEach(span -> frozen.merge(span.volume(), span.last(), Math::max));
+        if (frozen.getOrDefault(chunk.volume(), 0L) > frozenBefore) {
+            forgetLayersBelow(chunk);
+        }
         ChunkMap map = new ChunkMap(chunk.index(), beneath, stamps[stampOf(chunk.index())]);
         forget(maps.put(chunk, map));
         bytes += map.bytes();
@@ -266,14 +273,16 @@ public final class LayerMaps {
                                         .above()
                                         .subMap(span.first(), true, span.last(), true));
         int[] starts = new int[2 * runs.size() + 1];
-        @Nullable ChunkId[] holders = new ChunkId[starts.length];
+        @Nullable VolumeId[] volumes = new VolumeId[starts.length];
+        long[] layers = new long[starts.length];
         int count = 0;
         int end = 0;
         for (BlockRange run : runs) {
             if (run.first() > end) {
                 starts[count++] = end;
             }
-            holders[count] = run.chunk();
+            volumes[count] = run.chunk().volume();
+            layers[count] = run.chunk().layer();
             starts[count++] = run.first();
             end = run.end();
         }
@@ -281,10 +290,20 @@ public final class LayerMaps {
             starts[count++] = end;
         }
         map.starts = Arrays.copyOf(starts, count);
-        map.holders = Arrays.copyOf(holders, count);
+        map.volumes = Arrays.copyOf(volumes, count);
+        map.layers = Arrays.copyOf(layers, count);
         bytes += map.bytes() - MAP_BYTES;
         while (bytes > BYTES_MAX) {
             forget(maps.pollFirstEntry().getValue());
+        }
+    }
+
+    /** After a snapshot, hosts no longer read through the maps of the former newest layer. */
+    private void forgetLayersBelow(ChunkId newest) {
+        for (ChunkId chunk : List.copyOf(maps.keySet())) {
+            if (chunk.volume().equals(newest.volume()) && chunk.layer() < newest.layer()) {
+                forget(maps.remove(chunk));
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.LayerSpan;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.RandomSource;
@@ -17,6 +18,7 @@ import io.ashlar.common.Shard;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
+import io.ashlar.replication.PgRules;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -110,5 +112,31 @@ class ReplicaTest {
         try (ChunkDevice device = RocksChunkDevice.open(config(), _ -> false)) {
             assertThat(device.load(PG).log()).isEqualTo(log.subList(0, 2));
         }
+    }
+
+    /** Protects the heap and the cache of a volume that gets a snapshot every few seconds. */
+    @Test
+    void aSnapshotEvictsTheLayerMapsOfTheFormerLayer() throws Exception {
+        RocksChunkDevice.format(config(), RandomSource.system());
+        QueuedShard shard = new QueuedShard();
+        try (ChunkDevice device = RocksChunkDevice.open(config(), _ -> false)) {
+            LayerMaps maps = new LayerMaps(PG, device, shard, List::of);
+            var former = loadedRoute(maps, shard, new ChunkId(new VolumeId(1), 2, 0));
+            var unrelated = loadedRoute(maps, shard, new ChunkId(new VolumeId(2), 2, 0));
+            var newest = loadedRoute(maps, shard, new ChunkId(new VolumeId(1), 3, 1));
+            assertThat(former.isCurrent()).isFalse();
+            assertThat(unrelated.isCurrent()).isTrue();
+            assertThat(newest.isCurrent()).isTrue();
+        }
+    }
+
+    private static LayerMaps.Route loadedRoute(LayerMaps maps, QueuedShard shard, ChunkId chunk)
+            throws InterruptedException {
+        var beneath =
+                List.of(new LayerSpan(chunk.volume(), ChunkId.FIRST_LAYER, chunk.layer() - 1));
+        maps.onMiss(chunk, beneath);
+        maps.onMiss(chunk, beneath);
+        shard.runOne();
+        return maps.route(new BlockRange(chunk, 0, 1), beneath, PgRules.ALL);
     }
 }
