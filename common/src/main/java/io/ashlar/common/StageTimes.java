@@ -61,6 +61,13 @@ public final class StageTimes {
         return sums;
     }
 
+    /** Drops the totals of deleted volumes once there are more totals than volumes. */
+    public void trim(Set<VolumeId> volumes) {
+        if (byVolume.size() > volumes.size()) {
+            byVolume.keySet().retainAll(volumes);
+        }
+    }
+
     /**
      * The totals so far: {@link #SUMS_PER_SPAN} numbers for each span, in order.
      *

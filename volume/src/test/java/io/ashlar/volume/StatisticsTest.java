@@ -3,6 +3,7 @@ package io.ashlar.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.StageTimes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.replication.PgReply;
 import io.ashlar.volume.Front.Sent;
@@ -12,6 +13,7 @@ import io.ashlar.volume.statistics.IoSample;
 import io.ashlar.volume.statistics.VolumeTotals;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -85,6 +87,18 @@ class StatisticsTest {
         world.log.delete(volume);
         world.run(10 * MILLI);
         assertThat(world.node(1).volumes.moves().statistics()).isEmpty();
+    }
+
+    /** Protects the heap of a node whose statistics are never read. */
+    @Test
+    void theStageTimesOfDeletedVolumesAreDropped() {
+        Front front = Front.login(world, 1, "host");
+        front.sendUntilTaken(Front.read(volume, 0, 512));
+        StageTimes stages = world.node(1).volumes.moves().counters().stages;
+        assertThat(stages.sample(Set.of(volume))).containsKey(volume);
+        world.log.delete(volume);
+        world.run(10 * MILLI);
+        assertThat(stages.sample(Set.of(volume))).isEmpty();
     }
 
     /**

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 public final class Leases {
     /** Replies kept per process. The newest may not count yet if the view lags. */
     private static final int ANSWERS_KEPT = 8;
+
+    /** Far longer than any lease or grace period. */
+    private static final long FORGET_AFTER_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private record Answer(long fromNanos, long leaseNanos, long configIndex) {}
 
@@ -100,6 +104,24 @@ public final class Leases {
     /** The peer whose replies count for a member. */
     private @Nullable Peer answering(ProcessId member) {
         return rules.has(Rule.INCARNATION) ? peers.get(member) : byNode.get(member.node());
+    }
+
+    /**
+     * Forgets the processes that have been replaced, and long silent in both directions. They are
+     * then unknown, as after a restart of this process.
+     */
+    public synchronized void forgetEnded(Predicate<ProcessId> isReplaced) {
+        for (ProcessId process : List.copyOf(peers.keySet())) {
+            Peer peer = peer(process);
+            boolean isSilent =
+                    isUnresponsive(process, FORGET_AFTER_NANOS)
+                            && (peer.answeredNanos == NEVER
+                                    || clock.nanos() - peer.answeredNanos >= FORGET_AFTER_NANOS);
+            if (isSilent && peer.takeovers == 0 && isReplaced.test(process)) {
+                peers.remove(process);
+                fullPeers = fullPeers - (peer.freePercent > 0 ? 0 : 1);
+            }
+        }
     }
 
     /** Called before a heartbeat that requests a short lease is sent. */

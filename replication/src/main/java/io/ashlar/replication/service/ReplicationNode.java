@@ -442,6 +442,8 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
                         state.settings().copyBytesPerSecondMax(),
                         self == null ? 1 : self.deviceBytes().size());
         environment.ciphers().retain(state.volumes().keySet());
+        environment.counters().stages.trim(state.volumes().keySet());
+        leases.forgetEnded(process -> !state.isRegistered(process));
         fragments.onView(state);
     }
 

@@ -8,6 +8,7 @@ import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.wire.LeaseMessage.Heartbeat;
 import io.ashlar.replication.wire.LeaseMessage.HeartbeatReply;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -193,6 +194,33 @@ class LeasesTest {
         assertThat(leases.holds(other, 5)).isTrue();
         now++;
         assertThat(leases.holds(other, 5)).isFalse();
+    }
+
+    @Test
+    void aReplacedProcessIsForgottenOnlyAfterALongSilenceAndItsTakeover() {
+        answer(TIMERS);
+        leases.onAnswer(other, new HeartbeatReply(self.incarnation(), now, 5, 0));
+        leases.forgetEnded(_ -> true);
+        assertThat(leases.holds(other, 5)).isTrue();
+
+        now += Duration.ofHours(1).toNanos();
+        leases.forgetEnded(_ -> false);
+        assertThat(leases.beginTakeover(other, now)).isTrue();
+        leases.forgetEnded(_ -> true);
+        assertThat(leases.isWritable(other, _ -> true)).isFalse();
+
+        leases.takeoverDecided(other);
+        leases.forgetEnded(_ -> true);
+        assertThat(leases.hasAnswered(other)).isFalse();
+        assertThat(leases.isWritable(other, _ -> true)).isTrue();
+    }
+
+    @Test
+    void aProcessThatWasGrantedALeaseIsNotForgotten() {
+        long longAgo = now - Duration.ofHours(1).toNanos();
+        answer(TIMERS);
+        leases.forgetEnded(_ -> true);
+        assertThat(leases.mayTakeOver(other, longAgo)).isFalse();
     }
 
     private void answer(FailoverTimers granted) {

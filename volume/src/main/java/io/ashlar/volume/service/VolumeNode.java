@@ -330,6 +330,7 @@ public final class VolumeNode {
         if (loop == 0) {
             shares.onSettings(view.qos());
             liveness.refresh(view);
+            counters.trim(view.volumes().keySet());
         }
         loops.get(loop).onView(view);
     }

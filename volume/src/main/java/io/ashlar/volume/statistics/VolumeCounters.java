@@ -5,6 +5,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.trace.SlowLog;
 import io.ashlar.common.trace.Steps;
 import java.util.Collections;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -80,6 +81,14 @@ public final class VolumeCounters {
     /** Drops the counters of a deleted volume. */
     public void forget(VolumeId volume) {
         refusedByVolume.remove(volume);
+    }
+
+    /** Keeps the counters of deleted volumes from outnumbering those that exist. */
+    public void trim(Set<VolumeId> volumes) {
+        stages.trim(volumes);
+        if (refusedByVolume.size() > volumes.size()) {
+            refusedByVolume.keySet().retainAll(volumes);
+        }
     }
 
     /** Refused parts by reason. */
