@@ -8,7 +8,9 @@ import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.state.ControlState;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /** This node's client for each peer. Thread-safe. */
@@ -37,6 +39,7 @@ public final class PeerClients implements AutoCloseable {
     }
 
     public synchronized PeerClient of(String peer) {
+        closeRemoved(control.unfiltered());
         MirrorPeer.Link link = link(control.newest(), peer);
         Entry entry = entries.get(peer);
         if (entry != null && entry.link().equals(link)) {
@@ -60,6 +63,14 @@ public final class PeerClients implements AutoCloseable {
                 connector.connect(peer, link, new String(token, StandardCharsets.US_ASCII));
         entries.put(peer, new Entry(link, client));
         return client;
+    }
+
+    private void closeRemoved(ControlState state) {
+        for (String peer : List.copyOf(entries.keySet())) {
+            if (!state.mirrors().peers().containsKey(peer)) {
+                Objects.requireNonNull(entries.remove(peer)).client().close();
+            }
+        }
     }
 
     @Override
