@@ -82,7 +82,8 @@ public enum HealthCode {
     WITNESS_HAS_CA_KEY(WARNING, "Whoever reads the witness's disk can impersonate any node."),
     CHANGE_DELAYED(WARNING, "After that time the data is less protected."),
     LOCK_RELEASE_REQUESTED(
-            WARNING, "The locks end when root on a majority of the servers has asked."),
+            WARNING,
+            "The locks end when root has asked on a majority of the servers, or on half of them and a witness."),
     BACKUP_LOCKS_EXPIRED(
             WARNING, "Anyone with the repository's credentials can destroy its backups."),
     SCHEDULE_LATE(WARNING, "The newest snapshots are older than the schedule promises."),
