@@ -27,7 +27,7 @@ final class Administrator {
         return send("GET", path, Map.of());
     }
 
-    /** Any other error than unavailability is thrown at once. */
+    /** Any error that does not ask for a retry is thrown at once. */
     JsonNode send(String method, String path, Map<String, ?> body)
             throws IOException, InterruptedException {
         String json = body.isEmpty() ? "" : JsonMapper.shared().writeValueAsString(body);
@@ -41,7 +41,9 @@ final class Administrator {
                     return JsonMapper.shared().createObjectNode();
                 }
                 boolean isFinal =
-                        message.contains(" answered ") && !message.contains(" answered 503");
+                        message.contains(" answered ")
+                                && !message.contains(" answered 503")
+                                && !message.contains("\"stale\"");
                 if (isFinal || System.nanoTime() - deadline > 0) {
                     throw e;
                 }

@@ -11,13 +11,17 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import tools.jackson.databind.JsonNode;
 
 /** A large volume of encoded data that is read at random, and rarely written. Not thread-safe. */
 final class Archive {
     private static final int THREADS = 4;
     private static final int PIECES_PER_STEP = (256 << 20) / ModelVolume.PIECE_BYTES;
     private static final int READS_PER_WRITE = 20;
+
+    /** A large write is encoded, and makes a stripe be rewritten. Small ones stay replicated. */
+    private static final int LARGE_WRITE_PIECES = (2 << 20) / ModelVolume.PIECE_BYTES;
+
+    private static final int STEPS_PER_LARGE_WRITE = 300;
 
     /** The fill waits for the encoding beyond this, since the replicas of all would not fit. */
     private static final long UNENCODED_BYTES_MAX = 3L << 30;
@@ -32,26 +36,28 @@ final class Archive {
     private final BlockTarget host;
     private final SplittableRandom random;
     private final ModelVolume contents;
+    private final long encodedBefore;
 
-    Archive(Administrator admin, BlockTarget host, long bytes, SplittableRandom random) {
+    Archive(Administrator admin, BlockTarget host, long bytes, SplittableRandom random)
+            throws IOException, InterruptedException {
         this.admin = admin;
         this.host = host;
         this.random = random;
         contents = new ModelVolume(random.nextLong(), bytes);
+        encodedBefore = encodedInPool();
     }
 
-    /** Returns when nearly all is encoded. */
     void fill() throws InterruptedException, ExecutionException {
         for (int piece = 0; piece < contents.pieces(); piece += PIECES_PER_STEP) {
             int end = Math.min(contents.pieces(), piece + PIECES_PER_STEP);
             inParallel(contents::fill, piece, end);
             awaitEncoded((long) end * ModelVolume.PIECE_BYTES - UNENCODED_BYTES_MAX);
         }
-        awaitMostlyEncoded();
     }
 
-    void awaitMostlyEncoded() throws InterruptedException {
-        awaitEncoded((long) (0.95 * contents.pieces() * ModelVolume.PIECE_BYTES));
+    /** Waits until the pool's encoded data has grown by that share of this volume. */
+    void awaitEncodedShare(double share) throws InterruptedException {
+        awaitEncoded((long) (share * contents.pieces() * ModelVolume.PIECE_BYTES));
     }
 
     private void awaitEncoded(long bytes) throws InterruptedException {
@@ -59,8 +65,7 @@ final class Archive {
                 bytes + " bytes are encoded",
                 ENCODING_TIMEOUT,
                 () -> {
-                    JsonNode encoded = admin.get("/v1/capacity").at("/pools/0/encoded/liveBytes");
-                    if (encoded.asLong(0) >= bytes) {
+                    if (encodedInPool() - encodedBefore >= bytes) {
                         return true;
                     }
                     Thread.sleep(Duration.ofSeconds(2));
@@ -68,8 +73,14 @@ final class Archive {
                 });
     }
 
+    private long encodedInPool() throws IOException, InterruptedException {
+        return admin.get("/v1/capacity").at("/pools/0/encoded/liveBytes").asLong(0);
+    }
+
     void step() throws IOException, InterruptedException {
-        if (random.nextInt(READS_PER_WRITE) == 0) {
+        if (random.nextInt(STEPS_PER_LARGE_WRITE) == 0) {
+            contents.overwrite(host, random, LARGE_WRITE_PIECES);
+        } else if (random.nextInt(READS_PER_WRITE) == 0) {
             contents.overwrite(host, random);
         } else {
             contents.verifyOne(host, random);

@@ -47,10 +47,18 @@ final class ModelVolume {
 
     void overwrite(BlockTarget target, SplittableRandom random)
             throws IOException, InterruptedException {
-        int piece = random.nextInt(versions.length);
-        // Not a counter: a clone and its source must not write the same data.
-        versions[piece] = random.nextInt();
-        target.write(lba(target, piece), contents(piece, 1));
+        overwrite(target, random, 1);
+    }
+
+    /** Writes new data to an aligned range of that many pieces. */
+    void overwrite(BlockTarget target, SplittableRandom random, int count)
+            throws IOException, InterruptedException {
+        int first = random.nextInt(versions.length / count) * count;
+        for (int piece = first; piece < first + count; piece++) {
+            // Not a counter: a clone and its source must not write the same data.
+            versions[piece] = random.nextInt();
+        }
+        fill(target, first, first + count);
     }
 
     void verifyOne(BlockTarget target, SplittableRandom random)

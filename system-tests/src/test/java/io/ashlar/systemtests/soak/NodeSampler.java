@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Samples the process and the files of a cluster's node 1. */
 final class NodeSampler {
@@ -22,6 +23,8 @@ final class NodeSampler {
 
     private static final Pattern FILLER =
             Pattern.compile("(\\d+) +\\S*jdk[.]internal[.]vm[.]Filler");
+
+    private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)");
 
     private final String name;
     private final DevCluster cluster;
@@ -47,7 +50,6 @@ final class NodeSampler {
         File directory = cluster.directory().resolve("node1").toFile();
         String state = admin.get("/v1/recovery/backup").required("contents").asString();
 
-        curves.add(Quantity.HEAP, name, minute, liveHeapBytes(minute) / MIB);
         curves.add(Quantity.RESIDENT, name, minute, number(status, "VmRSS:\\s+(\\d+) kB") / 1024.0);
         curves.add(
                 Quantity.DESCRIPTORS,
@@ -72,8 +74,18 @@ final class NodeSampler {
                 Base64.getDecoder().decode(state).length / 1024.0);
     }
 
-    /** A histogram is made after a full collection. */
-    private long liveHeapBytes(double minute) throws IOException, InterruptedException {
+    /** The number of entries that Raft has purged from its log. */
+    long firstRaftIndex() {
+        return files(cluster.directory().resolve("node1").toFile())
+                .map(file -> SEGMENT.matcher(file.getName()))
+                .filter(Matcher::lookingAt)
+                .mapToLong(segment -> Long.parseLong(segment.group(1)))
+                .min()
+                .orElseThrow();
+    }
+
+    /** The full collection and the histogram stop the node, for long enough to cause a failover. */
+    void sampleHeap(Curves curves, double minute) throws IOException, InterruptedException {
         String histogram =
                 Program.run(
                                 Duration.ofMinutes(1),
@@ -91,7 +103,8 @@ final class NodeSampler {
                         .results()
                         .mapToLong(row -> Long.parseLong(row.group(1)))
                         .sum();
-        return number(histogram, "Total\\s+\\d+\\s+(\\d+)") - filler;
+        long total = number(histogram, "Total\\s+\\d+\\s+(\\d+)");
+        curves.add(Quantity.HEAP, name, minute, (total - filler) / MIB);
     }
 
     private static long number(String text, String pattern) {
@@ -106,22 +119,16 @@ final class NodeSampler {
 
     /** Fails for none, which would pass as level. */
     private static long presentBytes(File directory, Predicate<File> counts) {
-        long bytes = bytes(directory, counts);
+        long bytes = files(directory).filter(counts).mapToLong(File::length).sum();
         assertThat(bytes).as("bytes of the sampled files").isPositive();
         return bytes;
     }
 
     /** With {@link File}, a file that is deleted meanwhile counts as empty. */
-    private static long bytes(File directory, Predicate<File> counts) {
-        long bytes = 0;
-        for (File file : children(directory)) {
-            if (file.isDirectory()) {
-                bytes += bytes(file, counts);
-            } else if (counts.test(file)) {
-                bytes += file.length();
-            }
-        }
-        return bytes;
+    private static Stream<File> files(File file) {
+        return file.isDirectory()
+                ? Stream.of(children(file)).flatMap(NodeSampler::files)
+                : Stream.of(file);
     }
 
     private static File[] children(File directory) {

@@ -10,7 +10,7 @@ enum Quantity {
     DESCRIPTORS("file descriptors", 0.5, 0, 10),
     THREADS("threads", 0.5, 0, 4),
     INDEX("index, MiB", 1, 0.15, 4),
-    RAFT_LOG("Raft log, MiB", 1, 0.15, 4),
+    RAFT_LOG("Raft log, MiB", 1, 0.15, 1),
     CONTROL_STATE("control state, KiB", 0.5, 0.05, 4),
     MEDIAN_LATENCY("median latency, ms", 0.5, 0.3, 0),
     P99_LATENCY("p99 latency, ms", 0.5, 1, 0);

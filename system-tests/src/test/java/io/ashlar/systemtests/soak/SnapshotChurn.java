@@ -146,11 +146,12 @@ final class SnapshotChurn {
         assertThat(admin.delete(clone.origin.path("history"))).isTrue();
     }
 
-    void assertAllHappened() {
+    void assertAllHappened(int minutes) {
         System.out.printf(
                 "%d rounds of snapshots, %d locks ended, %d clones verified%n",
                 rounds, locksEnded, clonesVerified);
-        assertThat(locksEnded).as("locks that ended").isPositive();
-        assertThat(clonesVerified).as("verified clones").isPositive();
+        assertThat(rounds).as("rounds").isGreaterThan(10 * minutes);
+        assertThat(locksEnded).as("locks that ended").isGreaterThan(minutes / 2);
+        assertThat(clonesVerified).as("verified clones").isGreaterThan(minutes / 4);
     }
 }

@@ -19,6 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,13 +42,19 @@ final class SoakIT {
     private static final int GIBIBYTES = Integer.getInteger("ashlar.gibibytes", 20);
     private static final long SEED = Long.getLong("ashlar.seed", 1);
 
-    /** Until then, the audit log and the other bounded histories are still filling. */
+    /** Until then, the bounded histories are still filling. */
     private static final int JUDGED_FROM_MINUTES = 90;
 
     /** More than the logs of 64 groups retain. A short run needs no full caches. */
     private static final int CACHE_WRITES = MINUTES < JUDGED_FROM_MINUTES ? 1000 : 140_000;
 
+    /** More than the audit log retains, and enough for Raft to purge its log during the run. */
+    private static final int CONTROL_CHANGES = MINUTES < JUDGED_FROM_MINUTES ? 100 : 6000;
+
     private static final Duration SAMPLE_PERIOD = Duration.ofMinutes(1);
+    private static final int SAMPLES_PER_HEAP_SAMPLE = Math.max(1, MINUTES / 30);
+    private static final Duration POLL_PERIOD = Duration.ofSeconds(5);
+    private static final long LATE_BYTES = 128 << 20;
     private static final Path RESULTS = Path.of(System.getProperty("ashlar.target"), "soak");
     private static final LoadPlan PLAN =
             LoadPlan.DEFAULT.withWorkers(2, 2).withRegionBytes(8 << 20).withSeed(SEED);
@@ -86,6 +95,20 @@ final class SoakIT {
         source.run(
                 "ashlar volume create history --any-host --encrypted --size "
                         + SnapshotChurn.BYTES);
+        fillHistories();
+    }
+
+    private void fillHistories() throws Exception {
+        List<Callable<?>> changes = new ArrayList<>();
+        for (int i = 0; i < CONTROL_CHANGES; i++) {
+            Map<String, ?> labels = Map.of("labels", Map.of("change", Integer.toString(i)));
+            changes.add(() -> admin.send("PATCH", "/v1/volumes/history/labels", labels));
+        }
+        try (var threads = Executors.newFixedThreadPool(8)) {
+            for (Future<?> change : changes.stream().map(threads::submit).toList()) {
+                change.get();
+            }
+        }
     }
 
     /**
@@ -128,6 +151,7 @@ final class SoakIT {
                 new Archive(
                         admin, attach(admin, "archive"), (long) GIBIBYTES << 30, random.split());
         archive.fill();
+        archive.awaitEncodedShare(0.95);
         MultipathClient history = attach(admin, "history");
         SnapshotChurn churn = new SnapshotChurn(admin, history, random.split());
         MultipathClient host = attach(admin, "load");
@@ -149,11 +173,10 @@ final class SoakIT {
 
         load.verifyAll(host);
         churn.contents().verifyAll(history);
-        archive.awaitMostlyEncoded();
-        archive.verifyAll();
+        verifyEncodedData(archive);
         verifyBackupAndMirror(churn.contents());
         hosts.forEach(each -> assertThat(each.log().violations()).isEmpty());
-        churn.assertAllHappened();
+        churn.assertAllHappened(MINUTES);
         assertAllHappened(faults);
         judgeTrends();
     }
@@ -186,20 +209,23 @@ final class SoakIT {
                 for (Repeater activity : activities) {
                     activity.check();
                 }
-                Thread.sleep(Duration.ofSeconds(1));
+                faults.injectIfDue();
+                Thread.sleep(POLL_PERIOD);
             } while (Instant.now().isBefore(due));
             double minute = Duration.between(began, Instant.now()).toSeconds() / 60.0;
             sampleLatency("writes", paced.takeWrites(), minute);
             sampleLatency("reads", paced.takeReads(), minute);
             for (NodeSampler sampler : samplers) {
                 sampler.sample(curves, minute);
+                if ((sample - 1) % SAMPLES_PER_HEAP_SAMPLE == 0) {
+                    sampler.sampleHeap(curves, minute);
+                }
             }
             backups.add(admin.get("/v1/backup-policies/often").at("/last/id").asString(""));
             recoveryPoints.add(admin.get("/v1/mirrors/shop").path("recoveryPoint").asString(""));
             if (sample > 1) {
                 curves.draw(RESULTS);
             }
-            faults.injectIfDue();
         }
     }
 
@@ -209,6 +235,17 @@ final class SoakIT {
                     Quantity.MEDIAN_LATENCY, name, minute, micros.getValueAtPercentile(50) / 1e3);
             curves.add(Quantity.P99_LATENCY, name, minute, micros.getValueAtPercentile(99) / 1e3);
         }
+    }
+
+    /** New data shows that encoding has not stopped. */
+    private void verifyEncodedData(Archive archive) throws Exception {
+        archive.awaitEncodedShare(0.95);
+        source.run("ashlar volume create late --any-host --size " + LATE_BYTES);
+        Archive late = new Archive(admin, attach(admin, "late"), LATE_BYTES, random.split());
+        late.fill();
+        archive.verifyAll();
+        late.awaitEncodedShare(0.5); // expiring snapshots take some encoded data away
+        late.verifyAll();
     }
 
     private void verifyBackupAndMirror(ModelVolume history) throws Exception {
@@ -246,6 +283,9 @@ final class SoakIT {
             System.out.println("the run was too short to judge these");
             return;
         }
+        assertThat(new NodeSampler(source.name, source.cluster, RESULTS).firstRaftIndex())
+                .as("first index of the Raft log")
+                .isPositive();
         for (Curves.Trend trend : trends) {
             if (trend.quantity().isLatency()) {
                 Goal.atMost(
