@@ -9,4 +9,4 @@
         msg: >-
           The cluster is not healthy as {{ inventory_hostname }} sees it, so no further node is stopped. See 'ashlar status'
           and 'journalctl -u ashlar' there, correct the cause, and run this again. To downgrade a node that does not recover
-          from its upgrade, stop it and run this with the previous package.
+          from its upgrade, stop it, run 'touch {{ ashlar_node_upgrade_marker }}' there, and run this with the previous package.
