@@ -50,22 +50,27 @@ sha256sum < /root/archive.img
                         cluster.ashlar("capacity").at("/pools/0/encoded/liveBytes").asLong(0)
                                 >= ARCHIVE_BYTES);
         for (int node : new int[] {1, 3}) {
-            assertThat(cluster.ssh(node, checksum(ARCHIVE))).isEqualTo(archived);
+            assertReadableOn(node);
             assertThat(cluster.refused(node, "ashlar snapshot delete " + ARCHIVE + " --yes"))
                     .contains("locked");
             assertThat(cluster.ssh(node, "ashlar lock show")).contains("1d");
         }
     }
 
+    @Override
+    void assertReadableOn(int node) throws Exception {
+        assertThat(cluster.ssh(node, checksum(ARCHIVE))).isEqualTo(archived);
+    }
+
     @Test
-    @Order(5)
+    @Order(6)
     void theOldStripesSurviveTheLossOfEachNode() throws Exception {
         // The mirror has failed over to the peer, which has no backup policy.
         cluster.ssh(1, "ashlar health mute MIRROR_NO_BACKUP --for 1h");
         for (int node = 1; node <= 3; node++) {
             cluster.awaitNoWarning();
             cluster.ssh(node, "systemctl stop ashlar");
-            assertThat(cluster.ssh(node % 3 + 1, checksum(ARCHIVE))).isEqualTo(archived);
+            assertReadableOn(node % 3 + 1);
             cluster.ssh(node, "systemctl start ashlar");
         }
         cluster.awaitNoWarning();

@@ -50,6 +50,9 @@ abstract class ProtectedUpgrade {
     /** Checks what is particular to the release, at a stage of the upgrade. */
     abstract void assertAt(String stage) throws Exception;
 
+    /** Checks the data from {@link #prepare}, while another node is stopped. */
+    void assertReadableOn(int node) throws Exception {}
+
     @BeforeAll
     void installThePreviousRelease() throws Exception {
         Release release = Release.build(commit);
@@ -137,10 +140,26 @@ ashlar mirror peer invite south > /srv/shared/invitation
         cluster.upgrade(current, "--limit", "store1").orThrow();
         cluster.assertNodesRun("MIXED", current, previous, previous);
         assertProtectedUnderLoad("mixed");
+        for (int node = 1; node <= 2; node++) {
+            cluster.awaitNoWarning();
+            cluster.ssh(node, "systemctl stop ashlar");
+            load.awaitProgress();
+            assertReadableOn(3 - node);
+            cluster.ssh(node, "systemctl start ashlar");
+        }
+        cluster.awaitNoWarning();
     }
 
     @Test
     @Order(3)
+    void aDowngradedNodeDoes() throws Exception {
+        cluster.upgrade(previous).orThrow();
+        cluster.assertNodesRun("CURRENT", previous, previous, previous);
+        assertProtectedUnderLoad("downgraded");
+    }
+
+    @Test
+    @Order(4)
     void theUpgradedClusterDoesBeforeAndAfterItIsFinalized() throws Exception {
         cluster.upgrade(current).orThrow();
         cluster.assertNodesRun("READY_TO_FINALIZE", current, current, current);
@@ -158,10 +177,11 @@ ashlar mirror peer invite south > /srv/shared/invitation
     }
 
     @Test
-    @Order(4)
+    @Order(5)
     void theBackupAndTheMirrorHaveTheHostsData() throws Exception {
         load.finish();
         assertProtected("last");
+        assertThat(checksums.get("last").strip()).isEqualTo(load.checksum());
         cluster.ssh(
                 1,
                 "ashlar backup verify often --wait && ashlar backup restore nas often --suffix .restored --wait && ashlar snapshot create load.restored now");

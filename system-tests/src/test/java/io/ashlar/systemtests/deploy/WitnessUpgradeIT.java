@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 final class WitnessUpgradeIT {
     private static final int WITNESS = 3;
     private static final String CA_KEY = "cat /etc/ashlar/tls/ca.key 2> /dev/null || true";
+    private static final String CERTIFICATE = "/var/lib/ashlar/node.crt";
     private static final Servers SERVERS = new Servers();
 
     private static Path previous;
@@ -52,11 +53,21 @@ final class WitnessUpgradeIT {
         cluster.assertNodesRun("CURRENT", previous, previous, previous);
         cluster.upgrade(current, "--limit", "store1").orThrow();
         cluster.assertNodesRun("MIXED", current, previous, previous);
-        load.awaitProgress();
+        assertLoadSurvivesStop(1);
+        assertLoadSurvivesStop(2);
     }
 
     @Test
     @Order(2)
+    void allNodesAreDowngradedBeforeFinalizing() throws Exception {
+        cluster.upgrade(current).orThrow();
+        cluster.upgrade(previous).orThrow();
+        cluster.assertNodesRun("CURRENT", previous, previous, previous);
+        load.awaitProgress();
+    }
+
+    @Test
+    @Order(3)
     void theWitnessErasesTheKeyOfTheCaWhenTheUpgradeIsFinalized() throws Exception {
         cluster.upgrade(current).orThrow();
         cluster.assertNodesRun("READY_TO_FINALIZE", current, current, current);
@@ -74,14 +85,21 @@ final class WitnessUpgradeIT {
     }
 
     @Test
-    @Order(3)
+    @Order(4)
     void theLoadSurvivesAStopOfEachNode() throws Exception {
+        // The witness can no longer sign a certificate, so it must get one from a server.
+        cluster.ssh(WITNESS, "rm " + CERTIFICATE);
         for (int node = WITNESS; node >= 1; node--) {
-            cluster.ssh(node, "systemctl stop ashlar");
-            load.awaitProgress();
-            cluster.ssh(node, "systemctl start ashlar");
-            cluster.awaitNoWarning();
+            assertLoadSurvivesStop(node);
         }
+        assertThat(cluster.ssh(WITNESS, "cat " + CERTIFICATE)).contains("BEGIN CERTIFICATE");
         load.finish();
+    }
+
+    private static void assertLoadSurvivesStop(int node) throws Exception {
+        cluster.ssh(node, "systemctl stop ashlar");
+        load.awaitProgress();
+        cluster.ssh(node, "systemctl start ashlar");
+        cluster.awaitNoWarning();
     }
 }
