@@ -11,6 +11,8 @@ import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.EngineStatus;
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.wire.EntryCodec;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -106,6 +108,38 @@ class RatisEngineIT {
             await().atMost(20, TimeUnit.SECONDS).until(() -> engine.status().snapshotIndex() > 0);
         }
         assertThat(halts).isEmpty();
+    }
+
+    @Test
+    void aLogOfSeveralSegmentsIsPurgedAndReplayed() throws IOException {
+        byte[] largest = bytes("L".repeat(EntryCodec.ENTRY_BYTES_MAX));
+        try (RatisEngine engine = start(true)) {
+            awaitLeader(engine);
+            engine.propose(largest, TIMEOUT).join();
+            propose(engine, 2 * SNAPSHOT_ENTRIES + 10);
+            await().atMost(20, TimeUnit.SECONDS).until(() -> !hasFirstSegment());
+            for (int i = 0; i < 3; i++) {
+                engine.propose(largest, TIMEOUT).join();
+                propose(engine, 1);
+            }
+            machine.isUnsavable = true; // so that the restart must read these from the log
+        }
+        String written = machine.text;
+        TextMachine replayed = new TextMachine();
+        StoredLog.replay(config(false), replayed::apply, replayed::load);
+        assertThat(replayed.text.equals(written)).as("the replayed text is the same").isTrue();
+
+        machine.text = "";
+        try (RatisEngine engine = start(false)) {
+            awaitLeader(engine);
+            assertThat(machine.text.equals(written)).as("the text is the same").isTrue();
+        }
+        assertThat(halts).isEmpty();
+    }
+
+    private boolean hasFirstSegment() {
+        File segments = directory.resolve("raft/" + cluster + "/current").toFile();
+        return Stream.of(segments.list()).anyMatch(name -> name.matches("log_(0-.*|inprogress_0)"));
     }
 
     private static void propose(RatisEngine engine, int entries) {
