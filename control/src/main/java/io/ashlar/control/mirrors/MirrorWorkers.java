@@ -31,8 +31,13 @@ public record MirrorWorkers(
 
     public Task task() {
         TaskSet<UUID> workers = new TaskSet<>(tasks, this::worker);
-        return Task.every("mirror assignment", PERIOD, () -> workers.assign(ownMirrors()))
+        return Task.every("mirror assignment", PERIOD, () -> assign(workers))
                 .withCleanup(workers::close);
+    }
+
+    private void assign(TaskSet<UUID> workers) {
+        workers.assign(ownMirrors());
+        services.peers().closeRemoved();
     }
 
     private Set<UUID> ownMirrors() {

@@ -39,7 +39,6 @@ public final class PeerClients implements AutoCloseable {
     }
 
     public synchronized PeerClient of(String peer) {
-        closeRemoved(control.unfiltered());
         MirrorPeer.Link link = link(control.newest(), peer);
         Entry entry = entries.get(peer);
         if (entry != null && entry.link().equals(link)) {
@@ -65,7 +64,9 @@ public final class PeerClients implements AutoCloseable {
         return client;
     }
 
-    private void closeRemoved(ControlState state) {
+    /** Closes the clients of the peers that no longer exist. */
+    synchronized void closeRemoved() {
+        ControlState state = control.newest();
         for (String peer : List.copyOf(entries.keySet())) {
             if (!state.mirrors().peers().containsKey(peer)) {
                 Objects.requireNonNull(entries.remove(peer)).client().close();

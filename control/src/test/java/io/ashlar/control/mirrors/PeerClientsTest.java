@@ -33,7 +33,7 @@ final class PeerClientsTest {
         clients.of("south");
 
         metadata.apply(new MirrorCommand.DeleteMirrorPeer("north"));
-        clients.of("south");
+        clients.closeRemoved();
         assertThat(calls).containsExactly("close north");
     }
 
