@@ -24,7 +24,7 @@ public record MetadataReserve(Path directory) {
     private static final String FILE = "reserve";
     private static final long RESERVE_BYTES = 64L << 20;
 
-    /** The Raft log grows in steps of 4 MiB. */
+    /** The Raft log grows in steps of 1 MiB, or of one larger entry. */
     public static final long FREE_BYTES_MIN = 6L << 20;
 
     /** The free space that a release aims for. */
