@@ -16,6 +16,9 @@ import java.util.Random;
  * never restarted, since that would hide its leaks.
  */
 final class Faults {
+    /** Large enough for a server's garbage collector. */
+    static final String SOURCE_HEAP = "2g";
+
     private static final Duration INTERVAL = Duration.ofMinutes(3);
     private static final Duration RECOVERY_MAX = Duration.ofMinutes(15);
     private static final Duration OUTAGE = Duration.ofSeconds(15);
@@ -83,22 +86,22 @@ final class Faults {
         System.out.println(last + " fault " + kind);
         Administrator admin = admins.getFirst();
         switch (kind) {
-            case KILL -> kill(source, node);
+            case KILL -> kill(source, node, "--heap", SOURCE_HEAP);
             case KILL_AT_DESTINATION -> kill(destination, node);
             case RESTART -> {
                 source.stopNode(node);
-                source.startNode(node);
+                source.startNode(node, "--heap", SOURCE_HEAP);
             }
             case PAUSE_LEADER -> pause(admin.get("/v1/status").required("leader").asInt());
             case PAUSE_OWNER -> pause(admin.get("/v1/volumes/load").required("owner").asInt());
         }
     }
 
-    private static void kill(DevCluster cluster, int node)
+    private static void kill(DevCluster cluster, int node, String... startOptions)
             throws IOException, InterruptedException {
         cluster.killNode(node);
         Thread.sleep(OUTAGE);
-        cluster.startNode(node);
+        cluster.startNode(node, startOptions);
     }
 
     private void pause(int node) throws IOException, InterruptedException {

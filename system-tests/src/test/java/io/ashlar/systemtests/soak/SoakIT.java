@@ -66,10 +66,9 @@ final class SoakIT {
     private final Set<String> backups = new HashSet<>();
     private final Set<String> recoveryPoints = new HashSet<>();
 
-    // The source has a server's garbage collector.
     private final MirrorSite source =
             new MirrorSite("source", RESULTS, 400)
-                    .with("--heap", "2g")
+                    .with("--heap", Faults.SOURCE_HEAP)
                     .with("--devices", "2")
                     .with("--device-size", (7 + GIBIBYTES / 3) + "GiB");
     private final MirrorSite destination =
