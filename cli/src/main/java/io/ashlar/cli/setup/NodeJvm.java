@@ -4,6 +4,7 @@ import io.ashlar.common.data.DataMemory;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -13,6 +14,7 @@ public final class NodeJvm {
     public static final String WITNESS_HEAP = "256m";
 
     private static final long LARGE_HEAP_BYTES = 2L << 30;
+    private static final Duration TRIM_INTERVAL = Duration.ofMinutes(1);
     private static final Pattern COLLECTOR =
             Pattern.compile("-XX:\\+Use(Serial|Parallel|G1|Z|Shenandoah)GC");
     private static final Pattern CLASS_SHARING =
@@ -64,6 +66,8 @@ public final class NodeJvm {
             all.addAll(isLarge(heap) ? CONCURRENT_GC : PARALLEL_GC);
         }
         all.add("-XX:MaxDirectMemorySize=" + (DataMemory.directBytes(bytes(heap)) >> 20) + "m");
+        // glibc keeps what RocksDB and the JVM have freed, in up to eight arenas per core.
+        all.add("-XX:TrimNativeHeapInterval=" + TRIM_INTERVAL.toMillis());
         all.add("-XX:+ExitOnOutOfMemoryError");
         all.add("-XX:-UsePerfData");
         all.add("-Dio.netty.leakDetection.level=disabled"); // sampling takes 1 % of the CPU
