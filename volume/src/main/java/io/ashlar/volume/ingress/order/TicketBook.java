@@ -3,6 +3,7 @@ package io.ashlar.volume.ingress.order;
 import io.ashlar.common.Clock;
 import io.ashlar.common.ProcessId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +76,7 @@ public final class TicketBook {
             return;
         }
         if (!byOwner.containsKey(owner) && byOwner.size() >= OWNERS_MAX) {
-            byOwner.pollFirstEntry();
+            evictLongestSilent();
         }
         List<Held> held = new ArrayList<>(byOwner.getOrDefault(owner, List.of()));
         Held newest = held.isEmpty() ? null : held.getLast();
@@ -101,6 +102,12 @@ public final class TicketBook {
         byOwner.forEach((each, tickets) -> ticks.put(each, tickets.getLast().tick));
         newestTicks = Map.copyOf(ticks);
         arrivals = arrival; // published after the ticket, for readers of both
+    }
+
+    private void evictLongestSilent() {
+        byOwner.entrySet().stream()
+                .min(Comparator.comparingLong(owner -> owner.getValue().getLast().arrival))
+                .ifPresent(owner -> byOwner.remove(owner.getKey()));
     }
 
     /** Returns the owner's newest tick as of an arrival number, or 0. */

@@ -77,4 +77,19 @@ class TicketBookTest {
             }
         }
     }
+
+    /** Protects the writes to running owners while another node restarts for hours. */
+    @Test
+    void theOwnersThatHaveEndedAreEvictedFirst() {
+        TicketBook full = new TicketBook(() -> 0, 1);
+        ProcessId first = new ProcessId(new NodeId(1), 1);
+        ProcessId second = new ProcessId(new NodeId(2), 1);
+        for (int restart = 1; restart <= 1100; restart++) {
+            full.onTicket(first, restart);
+            full.onTicket(second, restart);
+            full.onTicket(new ProcessId(new NodeId(3), restart), 1);
+            assertThat(full.newest(first)).isEqualTo(restart);
+            assertThat(full.newest(second)).isEqualTo(restart);
+        }
+    }
 }
