@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@link ProtectedUpgrade} from release 0.5.0, with encoded data and locks. */
-@Tag("deploy")
+@Tag("upgrade")
 @Tag("needs.root")
 final class EncodedUpgradeIT extends ProtectedUpgrade {
     private static final int ARCHIVE_BYTES = 24 << 20;

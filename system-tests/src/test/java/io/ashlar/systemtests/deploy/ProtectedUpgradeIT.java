@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 
 /** {@link ProtectedUpgrade} from release 0.4.0. */
-@Tag("deploy")
+@Tag("upgrade-old")
 @Tag("needs.root")
 final class ProtectedUpgradeIT extends ProtectedUpgrade {
     ProtectedUpgradeIT() {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * Upgrades a secure cluster from the previous release to this build, downgrades it, upgrades it
  * again and finalizes, under verifying iSCSI and NVMe loads. Each test needs the ones before.
  */
-@Tag("deploy")
+@Tag("upgrade-old")
 @Tag("needs.root")
 final class ReleaseUpgradeIT {
     /** Release 0.3.0. */

@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
  * under a verifying load. {@link ReleaseUpgradeIT} has this build as the newer one. Each test needs
  * the ones before.
  */
-@Tag("deploy")
+@Tag("upgrade")
 @Tag("needs.root")
 final class UpgradeIT {
     private static final String MOUNT = "/srv/ashlar/disk1";

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * Upgrades two secure servers and a witness from the package of release 0.5.0, under a verifying
  * load. Each test needs the ones before.
  */
-@Tag("deploy")
+@Tag("upgrade")
 @Tag("needs.root")
 final class WitnessUpgradeIT {
     private static final int WITNESS = 3;
