@@ -56,6 +56,7 @@ public final class PeerClients implements AutoCloseable {
                     "put it back into the key file");
         }
         if (entry != null) {
+            entries.remove(peer);
             entry.client().close();
         }
         PeerClient client =

@@ -1,6 +1,7 @@
 package io.ashlar.control.mirrors;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.control.core.ControlAccess;
@@ -37,16 +38,45 @@ final class PeerClientsTest {
         assertThat(calls).containsExactly("close north");
     }
 
+    @Test
+    void aClosedClientIsNotReturnedAfterItsReplacementHasFailed() {
+        metadata.activate(2);
+        pair("north");
+        var control = new ControlAccess(metadata, Environment.system(System::nanoTime));
+        MirrorPeer first = control.newest().mirrors().peers().get("north");
+        PeerClient.Connector connector =
+                (name, link, _) -> {
+                    if (!link.equals(first.link().orElseThrow())) {
+                        throw new IllegalStateException("too many open files");
+                    }
+                    calls.add("connect " + name);
+                    return recordingClient(name);
+                };
+        var clients = new PeerClients(control, () -> keys, connector);
+        clients.of("north");
+
+        MirrorPeer moved = peer("north", "elsewhere:7480");
+        metadata.apply(new MirrorCommand.SetMirrorPeer(moved, Optional.of(first)));
+        assertThatThrownBy(() -> clients.of("north")).hasMessage("too many open files");
+        metadata.apply(new MirrorCommand.SetMirrorPeer(first, Optional.of(moved)));
+        clients.of("north");
+        assertThat(calls).containsExactly("connect north", "close north", "connect north");
+    }
+
     private void pair(String name) {
+        MirrorPeer peer = peer(name, name + ":7480");
+        metadata.apply(new MirrorCommand.SetMirrorPeer(peer, Optional.empty()));
+    }
+
+    private MirrorPeer peer(String name, String address) {
         var link =
                 new MirrorPeer.Link(
                         new UUID(1, name.hashCode()),
-                        List.of(name + ":7480"),
+                        List.of(address),
                         "fingerprint",
                         "hash of " + name,
                         keys.seal(MirrorPeer.purpose(name), new byte[] {'t'}));
-        var peer = new MirrorPeer(name, Optional.empty(), Optional.of(link));
-        metadata.apply(new MirrorCommand.SetMirrorPeer(peer, Optional.empty()));
+        return new MirrorPeer(name, Optional.empty(), Optional.of(link));
     }
 
     private PeerClient recordingClient(String name) {
