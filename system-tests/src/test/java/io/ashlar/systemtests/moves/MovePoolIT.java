@@ -60,9 +60,10 @@ final class MovePoolIT {
             int witness = owner % DevCluster.NODES + 1;
             move(cluster, "default");
             cluster.killAtOnce(owner);
+            awaitCopyWithoutSwitch(cluster, witness);
+            cluster.startNode(owner);
             awaitArrival(cluster, witness, "default", load);
             tellPause("back, while its owner was killed", load);
-            cluster.startNode(owner);
             System.out.println(load.stop(TIMEOUT));
             cluster.awaitHealthy();
 
@@ -101,6 +102,26 @@ final class MovePoolIT {
                 () -> cluster.api(askedNode).volume(VOLUME).path("pool").asString().equals(pool),
                 () -> cluster.api(askedNode).get("/v1/jobs").toString());
         load.check();
+    }
+
+    /** The other nodes finish the copy, but the volume stays while its new pool lacks replicas. */
+    private static void awaitCopyWithoutSwitch(DevCluster cluster, int askedNode) throws Exception {
+        Waiting.until(
+                "the move has copied everything, and waits for the replicas",
+                TIMEOUT,
+                () ->
+                        cluster.api(askedNode)
+                                .get("/v1/jobs")
+                                .valueStream()
+                                .anyMatch(MovePoolIT::waitsOnlyForReplicas));
+        assertThat(cluster.api(askedNode).volume(VOLUME).path("pool").asString())
+                .isEqualTo(OTHER_POOL);
+    }
+
+    private static boolean waitsOnlyForReplicas(JsonNode job) {
+        return job.path("note").asString("").contains("have all their replicas")
+                && job.path("done").asInt() > 0
+                && job.path("done").equals(job.path("total"));
     }
 
     private static void tellPause(String move, VerifyingLoad load) {
