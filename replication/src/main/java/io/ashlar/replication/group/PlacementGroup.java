@@ -534,8 +534,9 @@ public final class PlacementGroup {
             return;
         }
         // A request that cannot commit would keep a running primary without a lease when it
-        // recovers.
-        if (environment.leases().isIsolated(primaryMember.process())
+        // recovers. A replaced process never recovers, and its successor may be the Raft leader.
+        if (context.isRegistered(primaryMember.process())
+                && environment.leases().isIsolated(primaryMember.process())
                 && !environment.raft().hasLeaderBesides(primaryMember.node())) {
             return;
         }
