@@ -47,7 +47,7 @@ final class StateFile {
         text.append("crc32c ").append(checksum).append('\n');
         try {
             DurableFile.write(
-                    file, text.toString().getBytes(StandardCharsets.UTF_8), DurableFile.PUBLIC);
+                    file, text.toString().getBytes(StandardCharsets.UTF_8), DurableFile.PRIVATE);
         } catch (IOException e) {
             throw diskProblem(file.resolveSibling(""), e);
         }
