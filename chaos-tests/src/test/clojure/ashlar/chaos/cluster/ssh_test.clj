@@ -1,6 +1,7 @@
 (ns ashlar.chaos.cluster.ssh-test
   "What needs no server. DeployIT runs the rest against real ones."
   (:require [ashlar.chaos.cluster.ssh :as ssh]
+            [ashlar.chaos.cluster.ssh.faults :as faults]
             [ashlar.chaos.cluster.ssh.inventory :as inventory]
             [ashlar.chaos.cluster.ssh.program :as program]
             [clojure.test :refer [are deftest is]]))
@@ -33,6 +34,11 @@
     (is (re-find #"the cluster has 1, 2" (ssh/mismatch [(server 1)])))
     (is (re-find #"is node 1, but" (ssh/mismatch [(server 1) (server 2 :respondent 1)])))
     (is (re-find #"different clusters" (ssh/mismatch [(server 1) (server 2 :cluster "d")])))))
+
+(deftest a-fault-with-a-number-or-a-name-gets-its-timer
+  (are [id pattern] (re-find pattern (get-in (faults/scripts "run" {} {:id id :kind :kill :nodes [1]}) [1 :undo]))
+    7 #"ashlar-chaos-run-7\.timer"
+    "ok-to-stop" #"ashlar-chaos-run-ok-to-stop\.timer"))
 
 (deftest words-reach-a-shell-unchanged
   (let [word "it's \"$HOME\" `id` \\ ; *"]

@@ -72,4 +72,4 @@
                                                 [node (partition-scripts addresses fault node own)]))
                  (service-scripts kind) (zipmap nodes (repeat (service-scripts kind)))
                  :else (throw (ex-info (str "not injected into a deployed cluster: " (name kind)) {})))
-               (partial with-timer (format "ashlar-chaos-%s-%d" run-id id))))
+               (partial with-timer (format "ashlar-chaos-%s-%s" run-id id))))
