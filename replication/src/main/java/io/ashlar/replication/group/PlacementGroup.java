@@ -534,9 +534,8 @@ public final class PlacementGroup {
             return;
         }
         // A request that cannot commit would keep a running primary without a lease when it
-        // recovers. A replaced process never recovers, and its successor may be the Raft leader.
-        if (context.isRegistered(primaryMember.process())
-                && environment.leases().isIsolated(primaryMember.process())
+        // recovers. A silent one may have ended, and its successor may be the Raft leader.
+        if (environment.leases().keepsReportingIsolation(primaryMember.process())
                 && !environment.raft().hasLeaderBesides(primaryMember.node())) {
             return;
         }

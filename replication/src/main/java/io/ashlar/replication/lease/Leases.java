@@ -54,6 +54,9 @@ public final class Leases {
 
         boolean isolated;
 
+        /** When its last heartbeat arrived. */
+        long heardNanos = NEVER;
+
         /** Whether it has released its leases since the last one that it was granted. */
         boolean hasReleased;
 
@@ -145,6 +148,7 @@ public final class Leases {
             boolean isDenied) {
         Peer peer = peer(from);
         peer.isolated = heartbeat.isolated();
+        peer.heardNanos = clock.nanos();
         peer.leaving = heartbeat.leaving();
         peer.wantsOut = heartbeat.wantsOut();
         if (peer.takeovers > 0 && rules.has(Rule.LEASE_WITHHELD)) {
@@ -301,6 +305,14 @@ public final class Leases {
     public synchronized boolean isIsolated(ProcessId member) {
         Peer peer = peers.get(member);
         return peer != null && peer.isolated;
+    }
+
+    /** The same, and that heartbeat is at most two standard grace periods old. */
+    public synchronized boolean keepsReportingIsolation(ProcessId member) {
+        Peer peer = peers.get(member);
+        return peer != null
+                && peer.isolated
+                && clock.nanos() - peer.heardNanos <= 2 * FailoverTimers.STANDARD.graceNanos();
     }
 
     /** Whether the process has announced a shutdown. */

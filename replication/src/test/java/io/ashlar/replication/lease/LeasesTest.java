@@ -42,6 +42,19 @@ class LeasesTest {
         assertThat(leases.holds(other, 6)).isTrue();
     }
 
+    /** The node's next process may lead Raft without ever registering. */
+    @Test
+    void anIsolationReportStopsDelayingATakeoverOnceHeartbeatsEnd() {
+        var isolated = new Heartbeat(1, true, false, false, List.of());
+        for (int i = 0; i < 3; i++) {
+            leases.onHeartbeat(other, isolated, TIMERS, 5, 50, false);
+            now += 2 * TIMERS.graceNanos();
+            assertThat(leases.keepsReportingIsolation(other)).isTrue();
+        }
+        now += 1;
+        assertThat(leases.keepsReportingIsolation(other)).isFalse();
+    }
+
     /** What another incarnation of the node answers says nothing about the member. */
     @Test
     void anotherIncarnationDoesNotCount() {
