@@ -1,5 +1,6 @@
 package io.ashlar.node.identity;
 
+import io.ashlar.common.Reason;
 import io.ashlar.common.data.Crc32c;
 import io.ashlar.common.files.DurableFile;
 import io.ashlar.node.exit.OperatorException;
@@ -99,7 +100,12 @@ final class StateFile {
             }
             return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
         } catch (IOException e) {
-            throw diskProblem(file.resolveSibling(""), e);
+            throw OperatorException.start(
+                    file
+                            + " cannot be read: "
+                            + Reason.of(e)
+                            + "; check its disk, and that the node's user owns the whole directory",
+                    e);
         }
     }
 
