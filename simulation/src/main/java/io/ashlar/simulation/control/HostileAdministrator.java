@@ -475,7 +475,12 @@ final class HostileAdministrator {
                         List.of(Operator.NAME, Operator.NAME, LockRun.TENANT_SCHEDULE, "other"));
         String volumes = random.chance(0.3) ? "'" + volume() + "'" : volumesOf(schedule);
         String code =
-                random.pick(List.of("SCHEDULE_LATE", "SCHEDULE_SKIPS_VOLUME", "CHANGE_DELAYED"));
+                random.pick(
+                        List.of(
+                                "SCHEDULE_LATE",
+                                "SCHEDULE_SKIPS_VOLUME",
+                                "CHANGE_DELAYED",
+                                "NODE_DOWN"));
         int number = pick(0, 1, 20);
         int seconds = pick(0, 60, 60 * LockRun.LOCK_MINUTES);
         switch (random.nextInt(8)) {

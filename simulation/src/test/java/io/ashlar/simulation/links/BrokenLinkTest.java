@@ -83,6 +83,7 @@ final class BrokenLinkTest {
                                 fences,
                                 SessionRules.ALL),
                         false);
+        cluster.network().makeHostsPrompt(); // two stalls of a front end can fill a whole period
         SimWorld world = cluster.world();
         world.runFor(SimWorld.SECOND);
         cluster.convergence().await(LONG);

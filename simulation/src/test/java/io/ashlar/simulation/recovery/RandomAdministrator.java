@@ -1,5 +1,7 @@
 package io.ashlar.simulation.recovery;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.FormatVersion;
@@ -11,6 +13,7 @@ import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobCommand.ChangeJob.Wish;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.model.Command;
@@ -65,6 +68,8 @@ final class RandomAdministrator {
         GROW,
         SHRINK,
         MOVE,
+        /** What becomes of a move while a node is down: it waits for the node's replicas. */
+        CANCEL_MOVE,
         FLATTEN,
         SPLIT,
         /** Hides the last slot by a shrink, grows again, and writes to the last chunk. */
@@ -104,8 +109,13 @@ final class RandomAdministrator {
                 create();
             }
             VolumeId id = random.pick(List.copyOf(volumes.keySet()));
-            work(random.pick(random.chance(0.5) ? FREQUENT : List.of(Action.values())), id);
+            Action action = random.pick(random.chance(0.5) ? FREQUENT : List.of(Action.values()));
+            work(action == Action.MOVE && !areAllUp() ? Action.CANCEL_MOVE : action, id);
         }
+    }
+
+    private boolean areAllUp() {
+        return cluster.nodes.stream().allMatch(RecoverableCluster.Node::isUp);
     }
 
     void work(Action action, VolumeId id) {
@@ -153,6 +163,7 @@ final class RandomAdministrator {
                                     id, volume.bytes(), volume.bytes() + CHUNK_BYTES));
             case SHRINK -> volume.chunkCount() > 1 && shrink(volume, model);
             case MOVE -> move(id) && (random.chance(0.5) || move(id));
+            case CANCEL_MOVE -> !areAllUp() && cancelMove(id);
             case FLATTEN -> flatten(volume);
             case SPLIT -> split(cluster.state().pools().get(volume.pool()));
             case SHRINK_AND_GROW -> shrinkAndGrow(volume, model);
@@ -274,14 +285,18 @@ final class RandomAdministrator {
         return true;
     }
 
-    private boolean move(VolumeId id) {
+    private Outcome startMove(VolumeId id) {
         Pool to = cluster.state().pools().get(3 - record(id).pool());
         var move = JobKind.MovePool.to(id, to.id(), random.nextInt(to.striping().initial()));
-        if (!(cluster.administer(new JobCommand.StartJob(move, STAMP))
-                instanceof Outcome.Applied applied)) {
+        return cluster.administer(new JobCommand.StartJob(move, STAMP));
+    }
+
+    private boolean move(VolumeId id) {
+        int from = record(id).pool();
+        if (!(startMove(id) instanceof Outcome.Applied applied)) {
             return false;
         }
-        cluster.await("the move of " + id, () -> record(id).pool() == to.id());
+        cluster.await("the move of " + id, () -> record(id).pool() != from);
         // No control loop runs here, so the job and its copy points are ended by hand.
         JobRecord job = cluster.state().jobs().all().get(applied.value());
         cluster.apply(
@@ -293,13 +308,29 @@ final class RandomAdministrator {
                         job.total(),
                         "",
                         STAMP));
+        endCopyPoints(id);
+        return true;
+    }
+
+    private boolean cancelMove(VolumeId id) {
+        int from = record(id).pool();
+        if (!(startMove(id) instanceof Outcome.Applied applied)) {
+            return false;
+        }
+        cluster.world.runFor(3 * SimWorld.SECOND);
+        assertThat(record(id).pool()).as("the pool of %s while a node is down", id).isEqualTo(from);
+        cluster.administer(new JobCommand.ChangeJob(applied.value(), Wish.CANCEL, STAMP));
+        endCopyPoints(id);
+        return true;
+    }
+
+    private void endCopyPoints(VolumeId id) {
         record(id)
                 .layers()
                 .copyPoints()
                 .keySet()
                 .forEach(layer -> cluster.apply(new SnapshotCommand.EndCopyPoint(id, layer, true)));
         cluster.world.runFor(SimWorld.SECOND);
-        return true;
     }
 
     private boolean flatten(VolumeRecord volume) {

@@ -196,7 +196,8 @@ final class SeededRecoveryTest {
                                     Action.SNAPSHOT,
                                     Action.ROLL_BACK,
                                     Action.SHRINK,
-                                    Action.MOVE);
+                                    Action.MOVE,
+                                    Action.CANCEL_MOVE);
                     case GROWN -> hasAny(actions, Action.GROW, Action.MOVE);
                     case MOVED -> actions.contains(Action.MOVE);
                     case UNKNOWN -> hasAny(actions, Action.CREATE, Action.CLONE);
