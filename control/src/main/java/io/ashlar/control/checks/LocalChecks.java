@@ -136,15 +136,14 @@ public record LocalChecks(NodeId node) {
     }
 
     /**
-     * @param blocked draining devices whose replicas do not fit on the node's other devices
+     * @param blocked why draining devices keep their replicas
      */
-    public List<Condition> deviceDrains(List<DeviceId> blocked) {
-        return blocked.stream()
+    public List<Condition> deviceDrains(Map<DeviceId, String> blocked) {
+        return blocked.keySet().stream()
                 .map(device ->
                         HealthCode.DRAIN_BLOCKED.about(
                                 "device/" + device,
-                                "node %s: its other devices have no space for the replicas of device %s"
-                                        .formatted(node.value(), device),
+                                "node %s: %s".formatted(node.value(), blocked.get(device)),
                                 "add a disk to the node, or end the drain with 'ashlar device uncordon %s %s'"
                                         .formatted(node.value(), device)))
                 .toList();

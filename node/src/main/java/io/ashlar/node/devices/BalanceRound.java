@@ -22,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +54,10 @@ final class BalanceRound {
     /** For each source, a usage that shows that its last move's space has been freed. */
     private final Map<DeviceId, Long> freedBelow = new HashMap<>();
 
+    /** For each source, why its last failed move failed. */
+    private final Map<DeviceId, String> failures = new HashMap<>();
+
+    private final Set<DeviceId> movedFrom = new HashSet<>();
     private int moved;
     private long movedBytes;
     private boolean isComplete = true;
@@ -113,6 +118,7 @@ final class BalanceRound {
                                     pg, Math.max(bytes, knownSizes.getOrDefault(pg, 0L))));
         } catch (TimeoutException _) {
             isComplete = false;
+            failures.put(source.id, "it does not answer");
             LOG.warn("device {} does not answer, so no replicas are moved off it", source.id);
         }
     }
@@ -138,13 +144,16 @@ final class BalanceRound {
         if (next != null) {
             LOG.debug("{}: {}", next.move, next.outcome);
             running.remove(next.move);
-            if (next.outcome instanceof MoveOutcome.Moved(long bytes)) {
-                onMoved(
-                        next.move,
-                        (long) (bytes * compression.getOrDefault(next.move.from(), 1.0)));
-            } else {
-                isComplete = false;
-                plan.onEnded(next.move, 0);
+            switch (next.outcome) {
+                case MoveOutcome.Moved(long bytes) ->
+                        onMoved(
+                                next.move,
+                                (long) (bytes * compression.getOrDefault(next.move.from(), 1.0)));
+                case MoveOutcome.NotMoved(String reason) -> {
+                    isComplete = false;
+                    failures.put(next.move.from(), reason);
+                    plan.onEnded(next.move, 0);
+                }
             }
         }
         return true;
@@ -152,6 +161,7 @@ final class BalanceRound {
 
     private void onMoved(Move move, long bytes) {
         moved++;
+        movedFrom.add(move.from());
         movedBytes += bytes;
         knownSizes.put(move.pg(), bytes);
         freedBelow.put(move.from(), device(move.from()).space().usedBytes() - bytes / 2);
@@ -178,6 +188,13 @@ final class BalanceRound {
 
     boolean hasMoved() {
         return moved > 0;
+    }
+
+    /** The selected sources off which all moves failed, each with the last reason. */
+    Map<DeviceId, String> failedSources(Predicate<DeviceId> isSelected) {
+        Map<DeviceId, String> failed = new HashMap<>(failures);
+        failed.keySet().removeIf(id -> movedFrom.contains(id) || !isSelected.test(id));
+        return failed;
     }
 
     /** Whether every move that the plan had was made. */

@@ -18,6 +18,7 @@ import io.ashlar.replication.latency.Slowness;
 import io.ashlar.replication.service.ReplicationNode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -69,8 +70,8 @@ public final class DeviceBalancer {
     /** By the device class of the pools; empty for the pools without one. */
     private final Map<Optional<DeviceClass>, Inputs> futile = new HashMap<>();
 
-    private final Map<Optional<DeviceClass>, List<DeviceId>> blocked = new HashMap<>();
-    private volatile List<DeviceId> blockedDrains = List.of();
+    private final Map<Optional<DeviceClass>, BlockedDrains> blocked = new HashMap<>();
+    private volatile Map<DeviceId, String> blockedDrains = Map.of();
 
     /**
      * @param unfit the devices that must get no replicas
@@ -89,8 +90,8 @@ public final class DeviceBalancer {
         this.knownSinceNanos = clock.nanos();
     }
 
-    /** The draining devices whose replicas do not fit on the other devices. Thread-safe. */
-    public List<DeviceId> blockedDrains() {
+    /** Why draining devices keep their replicas. Thread-safe. */
+    public Map<DeviceId, String> blockedDrains() {
         return blockedDrains;
     }
 
@@ -116,7 +117,9 @@ public final class DeviceBalancer {
             if (hasSameDevices(node)) {
                 balance(view.get(), node, scope);
             }
-            blockedDrains = blocked.values().stream().flatMap(List::stream).distinct().toList();
+            Map<DeviceId, String> reasons = new LinkedHashMap<>();
+            blocked.values().forEach(each -> reasons.putAll(each.reasons()));
+            blockedDrains = Collections.unmodifiableMap(reasons);
         }
     }
 
@@ -155,11 +158,13 @@ public final class DeviceBalancer {
         }
         BalanceRound round = new BalanceRound(plan, devices, groups, clock, knownSizes);
         round.run(inputs.replicas, () -> hasSameDevices(node) && excluded.containsAll(unfit.get()));
-        blocked.put(
-                scope,
-                round.isComplete()
-                        ? plan.undrained().stream().filter(node::isDraining).toList()
-                        : List.of());
+        blocked.computeIfAbsent(scope, _ -> new BlockedDrains())
+                .onRound(
+                        round.isComplete()
+                                ? plan.undrained().stream().filter(node::isDraining).toList()
+                                : List.of(),
+                        round.failedSources(node::isDraining),
+                        clock.nanos());
         futile.compute(scope, (_, _) -> round.isComplete() && !round.hasMoved() ? inputs : null);
         if (!round.isComplete() && !round.hasMoved()) {
             Thread.sleep(RETRY_DELAY);
