@@ -534,9 +534,9 @@ public final class PlacementGroup {
             return;
         }
         // A request that cannot commit would keep a running primary without a lease when it
-        // recovers. A silent one may have ended, and its successor may be the Raft leader.
-        if (environment.leases().keepsReportingIsolation(primaryMember.process())
-                && !environment.raft().hasLeaderBesides(primaryMember.node())) {
+        // recovers.
+        if (environment.leases().isIsolated(primaryMember.process())
+                && !hasLeaderToReplace(primaryMember.process())) {
             return;
         }
         // The isolation check comes late because it is expensive: it reads Raft's files.
@@ -550,6 +550,13 @@ public final class PlacementGroup {
                 propose(new Change.Petition(), primaryMember.process());
             }
         }
+    }
+
+    /** A silent process may have ended, and its successor may be the Raft leader. */
+    private boolean hasLeaderToReplace(ProcessId isolated) {
+        return environment.leases().keepsReportingIsolation(isolated)
+                ? environment.raft().hasLeaderBesides(isolated.node())
+                : environment.raft().hasLeader();
     }
 
     /**

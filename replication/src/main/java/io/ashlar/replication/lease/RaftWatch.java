@@ -67,6 +67,11 @@ public final class RaftWatch {
         return hasContact && !contact.followed().equals(Optional.of(node));
     }
 
+    /** Whether this node is in contact with any leader, or is the leader. */
+    public synchronized boolean hasLeader() {
+        return hasContact;
+    }
+
     public boolean lacksRaft() {
         return lacksRaft;
     }
