@@ -144,7 +144,7 @@ public record LocalChecks(NodeId node) {
                         HealthCode.DRAIN_BLOCKED.about(
                                 "device/" + device,
                                 "node %s: %s".formatted(node.value(), blocked.get(device)),
-                                "add a disk to the node, or end the drain with 'ashlar device uncordon %s %s'"
+                                "add a disk to the node if it lacks space, check its disks if not, or end the drain with 'ashlar device uncordon %s %s'"
                                         .formatted(node.value(), device)))
                 .toList();
     }

@@ -104,13 +104,17 @@ final class BalancePlan {
 
     /** Returns a move between two idle devices, which stay busy until {@link #onEnded}. */
     Optional<Move> next() {
-        Disk to =
+        List<Disk> idle =
                 active.stream()
                         .filter(disk -> !busy.contains(disk.id))
-                        .min(Comparator.comparingDouble(Disk::fill))
-                        .orElse(null);
+                        .sorted(Comparator.comparingDouble(Disk::fill))
+                        .toList();
         for (Disk from : sources()) {
-            if (to != null && !busy.contains(from.id)) {
+            if (idle.isEmpty() || busy.contains(from.id)) {
+                continue;
+            }
+            // The device with the lowest fill may be too small for a draining device's replicas.
+            for (Disk to : from.isDraining ? idle : idle.subList(0, 1)) {
                 Optional<PgId> pg = from.isDraining ? toDrain(from, to) : toEvenOut(from, to);
                 if (pg.isPresent()) {
                     return Optional.of(begin(pg.get(), from, to));

@@ -22,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +48,7 @@ final class BalanceRound {
     private final ReplicationNode groups;
     private final Clock clock;
     private final Map<PgId, Long> knownSizes;
+    private final Consumer<DeviceId> onMovedFrom;
     private final Map<DeviceId, Double> compression = new HashMap<>();
     private final Set<Move> running = new HashSet<>();
     private final BlockingQueue<Ended> ended = new LinkedBlockingQueue<>();
@@ -61,6 +63,7 @@ final class BalanceRound {
     private int moved;
     private long movedBytes;
     private boolean isComplete = true;
+    private boolean isInterrupted;
 
     /**
      * @param knownSizes of replicas that have moved recently, updated by this round. They keep an
@@ -71,7 +74,9 @@ final class BalanceRound {
             Map<DeviceId, ChunkDevice> devices,
             ReplicationNode groups,
             Clock clock,
-            Map<PgId, Long> knownSizes) {
+            Map<PgId, Long> knownSizes,
+            Consumer<DeviceId> onMovedFrom) {
+        this.onMovedFrom = onMovedFrom;
         this.plan = plan;
         this.devices = devices;
         this.groups = groups;
@@ -92,10 +97,10 @@ final class BalanceRound {
         do {
             checkFreeSpace();
             if (!isCurrent.getAsBoolean()) {
-                isComplete = false;
+                isInterrupted = true;
                 running.forEach(move -> groups.cancelMove(move.pg(), "the devices have changed"));
             } else if (clock.nanos() - began > DURATION_NANOS_MAX) {
-                isComplete = false;
+                isInterrupted = true;
             } else {
                 for (Optional<Move> next = plan.next(); next.isPresent(); next = plan.next()) {
                     start(next.get());
@@ -162,6 +167,7 @@ final class BalanceRound {
     private void onMoved(Move move, long bytes) {
         moved++;
         movedFrom.add(move.from());
+        onMovedFrom.accept(move.from());
         movedBytes += bytes;
         knownSizes.put(move.pg(), bytes);
         freedBelow.put(move.from(), device(move.from()).space().usedBytes() - bytes / 2);
@@ -199,6 +205,11 @@ final class BalanceRound {
 
     /** Whether every move that the plan had was made. */
     boolean isComplete() {
-        return isComplete;
+        return isComplete && !isInterrupted;
+    }
+
+    /** The emptied devices with replicas that fit nowhere; none if the plan did not end. */
+    List<DeviceId> withoutSpace() {
+        return isInterrupted ? List.of() : plan.undrained();
     }
 }

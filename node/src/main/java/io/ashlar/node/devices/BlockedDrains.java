@@ -12,7 +12,7 @@ final class BlockedDrains {
     static final long FAILING_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final Map<DeviceId, Long> failingSinceNanos = new HashMap<>();
-    private Map<DeviceId, String> reasons = Map.of();
+    private Map<DeviceId, String> reasons = new HashMap<>();
 
     /**
      * @param withoutSpace the draining devices whose remaining replicas fit nowhere
@@ -33,11 +33,16 @@ final class BlockedDrains {
                         "the replicas of device %s cannot be moved: %s".formatted(device, reason));
             }
         });
-        reasons = Map.copyOf(next);
+        reasons = next;
+    }
+
+    void onMoved(DeviceId source) {
+        failingSinceNanos.remove(source);
+        reasons.remove(source);
     }
 
     /** For each device whose drain is blocked, the problem. */
     Map<DeviceId, String> reasons() {
-        return reasons;
+        return Map.copyOf(reasons);
     }
 }

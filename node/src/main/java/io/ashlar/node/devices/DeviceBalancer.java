@@ -18,7 +18,6 @@ import io.ashlar.replication.latency.Slowness;
 import io.ashlar.replication.service.ReplicationNode;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -54,6 +54,7 @@ public final class DeviceBalancer {
     /** What a plan depends on. Listing chunks is costly, so a futile round is not repeated. */
     private record Inputs(
             List<DeviceId> sources,
+            List<DeviceId> draining,
             Set<DeviceId> unfit,
             List<Long> fills,
             Map<DeviceId, List<PgId>> replicas) {}
@@ -92,7 +93,10 @@ public final class DeviceBalancer {
 
     /** Why draining devices keep their replicas. Thread-safe. */
     public Map<DeviceId, String> blockedDrains() {
-        return blockedDrains;
+        NodeRecord node = view.get().nodes().get(self.node());
+        Map<DeviceId, String> current = new HashMap<>(blockedDrains);
+        current.keySet().removeIf(id -> node == null || !node.isDraining(id));
+        return current;
     }
 
     public Task task() {
@@ -117,10 +121,14 @@ public final class DeviceBalancer {
             if (hasSameDevices(node)) {
                 balance(view.get(), node, scope);
             }
-            Map<DeviceId, String> reasons = new LinkedHashMap<>();
-            blocked.values().forEach(each -> reasons.putAll(each.reasons()));
-            blockedDrains = Collections.unmodifiableMap(reasons);
+            publishBlockedDrains();
         }
+    }
+
+    private void publishBlockedDrains() {
+        Map<DeviceId, String> reasons = new HashMap<>();
+        blocked.values().forEach(each -> reasons.putAll(each.reasons()));
+        blockedDrains = Map.copyOf(reasons);
     }
 
     private void balance(ControlState state, NodeRecord node, Optional<DeviceClass> scope)
@@ -145,10 +153,12 @@ public final class DeviceBalancer {
         List<DeviceId> sources = plan.sources().stream().map(disk -> disk.id).toList();
         if (sources.isEmpty()) {
             blocked.remove(scope);
+            futile.remove(scope);
             return;
         }
         List<Long> fills = disks.stream().map(disk -> (long) (disk.fill() * FILL_STEPS)).toList();
-        Inputs inputs = new Inputs(sources, excluded, fills, replicas);
+        List<DeviceId> draining = sources.stream().filter(node::isDraining).toList();
+        Inputs inputs = new Inputs(sources, draining, excluded, fills, replicas);
         if (inputs.equals(futile.get(scope))) {
             return;
         }
@@ -156,15 +166,19 @@ public final class DeviceBalancer {
             knownSizes.clear();
             knownSinceNanos = clock.nanos();
         }
-        BalanceRound round = new BalanceRound(plan, devices, groups, clock, knownSizes);
+        BlockedDrains drains = blocked.computeIfAbsent(scope, _ -> new BlockedDrains());
+        Consumer<DeviceId> onMovedFrom =
+                source -> {
+                    drains.onMoved(source);
+                    publishBlockedDrains();
+                };
+        var round = new BalanceRound(plan, devices, groups, clock, knownSizes, onMovedFrom);
         round.run(inputs.replicas, () -> hasSameDevices(node) && excluded.containsAll(unfit.get()));
-        blocked.computeIfAbsent(scope, _ -> new BlockedDrains())
-                .onRound(
-                        round.isComplete()
-                                ? plan.undrained().stream().filter(node::isDraining).toList()
-                                : List.of(),
-                        round.failedSources(node::isDraining),
-                        clock.nanos());
+        drains.onRound(
+                round.withoutSpace().stream().filter(node::isDraining).toList(),
+                round.failedSources(node::isDraining),
+                clock.nanos());
+        publishBlockedDrains();
         futile.compute(scope, (_, _) -> round.isComplete() && !round.hasMoved() ? inputs : null);
         if (!round.isComplete() && !round.hasMoved()) {
             Thread.sleep(RETRY_DELAY);

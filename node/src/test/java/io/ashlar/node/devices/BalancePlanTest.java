@@ -41,6 +41,15 @@ class BalancePlanTest {
     }
 
     @Test
+    void aDrainUsesAFullerDeviceIfTheEmptiestIsTooSmall() {
+        add(100, false, 1, 10);
+        Disk large = add(4000, false, 4, 200);
+        add(4000, true, 1, 200);
+
+        assertThat(new BalancePlan(disks, false).next()).map(Move::to).contains(large.id);
+    }
+
+    @Test
     void aSlowDeviceGetsNothingAndIsEmptiedAfterTheAwayTime() {
         // Protects a node from moving replicas to the slow device, which is the emptiest.
         DeviceId fast = new DeviceId(new UUID(0, 1));

@@ -28,6 +28,13 @@ final class BlockedDrainsTest {
         assertThat(drains.reasons()).isEmpty();
     }
 
+    @Test
+    void theFirstMoveOfARoundEndsTheReport() {
+        drains.onRound(List.of(DEVICE), Map.of(), 0);
+        drains.onMoved(DEVICE);
+        assertThat(drains.reasons()).isEmpty();
+    }
+
     /** Near the limit, a replica fits in one round's plan and not in the next. */
     @Test
     void aFailedMoveDoesNotClearALackOfSpace() {
