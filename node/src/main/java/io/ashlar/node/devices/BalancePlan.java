@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Chooses moves of replicas between one node's devices, from one measurement of them. Draining
@@ -46,6 +47,8 @@ final class BalancePlan {
          * As last reported by the device. It includes what hosts have written since the plan began.
          */
         private long availableBytes = Long.MAX_VALUE;
+
+        private boolean isStalled;
 
         /**
          * @param usableBytes the usage at which it refuses writes
@@ -106,7 +109,7 @@ final class BalancePlan {
     Optional<Move> next() {
         List<Disk> idle =
                 active.stream()
-                        .filter(disk -> !busy.contains(disk.id))
+                        .filter(disk -> !busy.contains(disk.id) && !disk.isStalled)
                         .sorted(Comparator.comparingDouble(Disk::fill))
                         .toList();
         for (Disk from : sources()) {
@@ -128,9 +131,14 @@ final class BalancePlan {
         return disks.stream().map(disk -> disk.id).toList();
     }
 
-    /** Records how much more hosts can write to a device now. */
-    void onMeasured(DeviceId id, long availableBytes) {
+    /**
+     * @param availableBytes how much more hosts can write to the device now
+     * @param isStalled if so, it gets no replicas: each attempt would leave writes in flight that
+     *     keep the replica from moving elsewhere
+     */
+    void onMeasured(DeviceId id, long availableBytes, boolean isStalled) {
         disk(id).availableBytes = availableBytes;
+        disk(id).isStalled = isStalled;
     }
 
     /** Whether a running move of a drain must stop, before it fills its destination. */
@@ -198,12 +206,35 @@ final class BalancePlan {
         disk(move.from).usedBytes -= bytes;
     }
 
-    /** The draining devices with replicas left. Once the plan has ended, those fit nowhere. */
+    /** The idle draining devices with replicas left, which all fit nowhere. */
     List<DeviceId> undrained() {
-        return disks.stream()
-                .filter(disk -> disk.isDraining && !disk.replicas.isEmpty())
+        return stoppedDrains()
+                .filter(disk -> !disk.replicas.isEmpty() && destinations(disk).findAny().isEmpty())
                 .map(disk -> disk.id)
                 .toList();
+    }
+
+    /** The idle draining devices whose remaining replicas fit only on stalled devices. */
+    List<DeviceId> awaitingStalled() {
+        return stoppedDrains()
+                .filter(disk -> destinations(disk).findAny().isPresent())
+                .map(disk -> disk.id)
+                .toList();
+    }
+
+    /** Whether a draining device has no running move, and none that could start. */
+    boolean hasStopped(DeviceId id) {
+        return stoppedDrains().anyMatch(disk -> disk.id.equals(id));
+    }
+
+    private Stream<Disk> stoppedDrains() {
+        return disks.stream()
+                .filter(disk -> disk.isDraining && !busy.contains(disk.id))
+                .filter(disk -> destinations(disk).allMatch(to -> to.isStalled));
+    }
+
+    private Stream<Disk> destinations(Disk from) {
+        return active.stream().filter(to -> toDrain(from, to).isPresent());
     }
 
     private double meanFill() {

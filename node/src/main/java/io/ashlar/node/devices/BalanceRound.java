@@ -22,7 +22,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +47,7 @@ final class BalanceRound {
     private final ReplicationNode groups;
     private final Clock clock;
     private final Map<PgId, Long> knownSizes;
-    private final Consumer<DeviceId> onMovedFrom;
+    private final Predicate<DeviceId> isStalled;
     private final Map<DeviceId, Double> compression = new HashMap<>();
     private final Set<Move> running = new HashSet<>();
     private final BlockingQueue<Ended> ended = new LinkedBlockingQueue<>();
@@ -63,7 +62,6 @@ final class BalanceRound {
     private int moved;
     private long movedBytes;
     private boolean isComplete = true;
-    private boolean isInterrupted;
 
     /**
      * @param knownSizes of replicas that have moved recently, updated by this round. They keep an
@@ -75,8 +73,8 @@ final class BalanceRound {
             ReplicationNode groups,
             Clock clock,
             Map<PgId, Long> knownSizes,
-            Consumer<DeviceId> onMovedFrom) {
-        this.onMovedFrom = onMovedFrom;
+            Predicate<DeviceId> isStalled) {
+        this.isStalled = isStalled;
         this.plan = plan;
         this.devices = devices;
         this.groups = groups;
@@ -87,25 +85,27 @@ final class BalanceRound {
     /**
      * @param replicas the in-sync replicas on each device
      * @param isCurrent false once devices or drains have changed, which ends the round
+     * @param onProgress called after each move, and every second
      */
-    void run(Map<DeviceId, List<PgId>> replicas, BooleanSupplier isCurrent)
+    void run(Map<DeviceId, List<PgId>> replicas, BooleanSupplier isCurrent, Runnable onProgress)
             throws InterruptedException {
         for (Disk source : plan.sources()) {
             measure(source, replicas.getOrDefault(source.id, List.of()));
         }
         long began = clock.nanos();
         do {
-            checkFreeSpace();
+            checkDevices();
             if (!isCurrent.getAsBoolean()) {
-                isInterrupted = true;
+                isComplete = false;
                 running.forEach(move -> groups.cancelMove(move.pg(), "the devices have changed"));
             } else if (clock.nanos() - began > DURATION_NANOS_MAX) {
-                isInterrupted = true;
+                isComplete = false;
             } else {
                 for (Optional<Move> next = plan.next(); next.isPresent(); next = plan.next()) {
                     start(next.get());
                 }
             }
+            onProgress.run();
         } while (awaitProgress());
         if (moved > 0) {
             LOG.info("moved {} replicas ({}) between devices", moved, ByteSize.format(movedBytes));
@@ -128,8 +128,12 @@ final class BalanceRound {
         }
     }
 
-    private void checkFreeSpace() {
-        plan.devices().forEach(id -> plan.onMeasured(id, device(id).space().availableBytes()));
+    private void checkDevices() {
+        for (DeviceId id : plan.devices()) {
+            boolean stalls = isStalled.test(id);
+            isComplete &= !stalls;
+            plan.onMeasured(id, device(id).space().availableBytes(), stalls);
+        }
         running.stream()
                 .filter(plan::isOutOfRoom)
                 .forEach(move -> groups.cancelMove(move.pg(), "its destination is nearly full"));
@@ -167,7 +171,6 @@ final class BalanceRound {
     private void onMoved(Move move, long bytes) {
         moved++;
         movedFrom.add(move.from());
-        onMovedFrom.accept(move.from());
         movedBytes += bytes;
         knownSizes.put(move.pg(), bytes);
         freedBelow.put(move.from(), device(move.from()).space().usedBytes() - bytes / 2);
@@ -196,20 +199,21 @@ final class BalanceRound {
         return moved > 0;
     }
 
-    /** The selected sources off which all moves failed, each with the last reason. */
-    Map<DeviceId, String> failedSources(Predicate<DeviceId> isSelected) {
+    /** The state of the selected devices' drains, also while the round runs. */
+    BlockedDrains.Progress progress(Predicate<DeviceId> isSelected) {
         Map<DeviceId, String> failed = new HashMap<>(failures);
-        failed.keySet().removeIf(id -> movedFrom.contains(id) || !isSelected.test(id));
-        return failed;
+        plan.awaitingStalled().forEach(id -> failed.put(id, "the devices that have space hang"));
+        failed.keySet()
+                .removeIf(id ->
+                        movedFrom.contains(id) || !isSelected.test(id) || !plan.hasStopped(id));
+        return new BlockedDrains.Progress(
+                Set.copyOf(movedFrom),
+                plan.undrained().stream().filter(isSelected).toList(),
+                failed);
     }
 
     /** Whether every move that the plan had was made. */
     boolean isComplete() {
-        return isComplete && !isInterrupted;
-    }
-
-    /** The emptied devices with replicas that fit nowhere; none if the plan did not end. */
-    List<DeviceId> withoutSpace() {
-        return isInterrupted ? List.of() : plan.undrained();
+        return isComplete;
     }
 }

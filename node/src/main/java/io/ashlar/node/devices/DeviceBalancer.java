@@ -4,6 +4,7 @@ import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.Space;
 import io.ashlar.common.Clock;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.data.DeviceClass;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -93,10 +93,28 @@ public final class DeviceBalancer {
 
     /** Why draining devices keep their replicas. Thread-safe. */
     public Map<DeviceId, String> blockedDrains() {
-        NodeRecord node = view.get().nodes().get(self.node());
+        ControlState state = view.get();
         Map<DeviceId, String> current = new HashMap<>(blockedDrains);
-        current.keySet().removeIf(id -> node == null || !node.isDraining(id));
+        current.keySet().removeIf(id -> !needsLocalMoves(state, self.node(), id));
         return current;
+    }
+
+    /** Whether a draining device has a replica that is not moving to another node. */
+    static boolean needsLocalMoves(ControlState state, NodeId self, DeviceId device) {
+        NodeRecord node = state.nodes().get(self);
+        if (node == null || !node.isDraining(device) || !node.devices().contains(device)) {
+            return false;
+        }
+        return state.placementGroups().values().stream()
+                .anyMatch(group -> {
+                    Member member = group.members().get(self);
+                    Pool pool = state.pools().get(group.id().pool());
+                    return member != null
+                            && member.device().equals(device)
+                            && pool != null
+                            && (group.targets().contains(self)
+                                    || group.targets().size() < pool.replicas());
+                });
     }
 
     public Task task() {
@@ -159,30 +177,33 @@ public final class DeviceBalancer {
         List<Long> fills = disks.stream().map(disk -> (long) (disk.fill() * FILL_STEPS)).toList();
         List<DeviceId> draining = sources.stream().filter(node::isDraining).toList();
         Inputs inputs = new Inputs(sources, draining, excluded, fills, replicas);
+        if (clock.nanos() - knownSinceNanos > KNOWN_SIZES_NANOS) {
+            knownSizes.clear();
+            futile.clear();
+            knownSinceNanos = clock.nanos();
+        }
         if (inputs.equals(futile.get(scope))) {
             return;
         }
-        if (clock.nanos() - knownSinceNanos > KNOWN_SIZES_NANOS) {
-            knownSizes.clear();
-            knownSinceNanos = clock.nanos();
-        }
         BlockedDrains drains = blocked.computeIfAbsent(scope, _ -> new BlockedDrains());
-        Consumer<DeviceId> onMovedFrom =
-                source -> {
-                    drains.onMoved(source);
+        var round = new BalanceRound(plan, devices, groups, clock, knownSizes, this::isStalled);
+        round.run(
+                inputs.replicas,
+                () -> hasSameDevices(node) && excluded.containsAll(unfit.get()),
+                () -> {
+                    drains.onProgress(round.progress(node::isDraining), clock.nanos());
                     publishBlockedDrains();
-                };
-        var round = new BalanceRound(plan, devices, groups, clock, knownSizes, onMovedFrom);
-        round.run(inputs.replicas, () -> hasSameDevices(node) && excluded.containsAll(unfit.get()));
-        drains.onRound(
-                round.withoutSpace().stream().filter(node::isDraining).toList(),
-                round.failedSources(node::isDraining),
-                clock.nanos());
+                });
+        drains.onRound(round.progress(node::isDraining), clock.nanos());
         publishBlockedDrains();
         futile.compute(scope, (_, _) -> round.isComplete() && !round.hasMoved() ? inputs : null);
         if (!round.isComplete() && !round.hasMoved()) {
             Thread.sleep(RETRY_DELAY);
         }
+    }
+
+    private boolean isStalled(DeviceId device) {
+        return groups.latencies().slowness().hangs().isStalled(self.node(), device);
     }
 
     /**

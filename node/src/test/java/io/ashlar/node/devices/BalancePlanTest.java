@@ -50,6 +50,39 @@ class BalancePlanTest {
     }
 
     @Test
+    void aStalledDeviceGetsNothingAndIsNotTakenForALackOfSpace() {
+        Disk emptiest = add(4000, false, 0, 0);
+        Disk other = add(4000, false, 4, 200);
+        Disk draining = add(4000, true, 2, 200);
+        var plan = new BalancePlan(disks, false);
+        plan.onMeasured(emptiest.id, 4000 * GIB, true);
+
+        Move move = plan.next().orElseThrow();
+        assertThat(move.to()).isEqualTo(other.id);
+        plan.onEnded(move, move.bytes());
+        assertThat(plan.awaitingStalled()).isEmpty();
+
+        plan.onMeasured(other.id, 3000 * GIB, true);
+        assertThat(plan.next()).isEmpty();
+        assertThat(plan.awaitingStalled()).containsExactly(draining.id);
+        assertThat(plan.undrained()).isEmpty();
+    }
+
+    @Test
+    void aLackOfSpaceIsKnownWhileAnotherDrainRuns() {
+        add(1000, false, 0, 0);
+        Disk tooLarge = add(4000, true, 1, 2000);
+        Disk moving = add(4000, true, 3, 10);
+        Disk waiting = add(4000, true, 2, 10);
+        var plan = new BalancePlan(disks, false);
+
+        assertThat(plan.next()).map(Move::from).contains(moving.id);
+        assertThat(plan.undrained()).containsExactly(tooLarge.id);
+        assertThat(plan.hasStopped(moving.id)).isFalse();
+        assertThat(plan.hasStopped(waiting.id)).isFalse();
+    }
+
+    @Test
     void aSlowDeviceGetsNothingAndIsEmptiedAfterTheAwayTime() {
         // Protects a node from moving replicas to the slow device, which is the emptiest.
         DeviceId fast = new DeviceId(new UUID(0, 1));
@@ -211,13 +244,13 @@ class BalancePlanTest {
         Disk other = add(1_000, false, 50, 10);
         BalancePlan plan = new BalancePlan(disks, false);
         Move move = plan.next().orElseThrow();
-        plan.onMeasured(other.id, 45 * GIB);
+        plan.onMeasured(other.id, 45 * GIB, false);
         assertThat(plan.isOutOfRoom(move)).isFalse();
-        plan.onMeasured(other.id, 20 * GIB);
+        plan.onMeasured(other.id, 20 * GIB, false);
         assertThat(plan.isOutOfRoom(move)).isTrue();
 
         plan.onEnded(move, 0);
-        plan.onMeasured(other.id, 55 * GIB);
+        plan.onMeasured(other.id, 55 * GIB, false);
         assertThat(plan.next()).isEmpty();
         assertThat(plan.undrained()).containsExactly(draining.id);
     }
