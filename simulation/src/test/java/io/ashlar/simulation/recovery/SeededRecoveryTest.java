@@ -1,6 +1,7 @@
 package io.ashlar.simulation.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.cluster.ClusterCommand;
@@ -87,6 +88,29 @@ final class SeededRecoveryTest {
         recoverAsDocumented();
 
         assertThat(administrator.read(id)).isEqualTo(model.slots);
+    }
+
+    /** A mutant for the check: the volume is held for a snapshot that the model does not know. */
+    @Test
+    void aHoldForNewerLayersWithoutACauseIsCaught() {
+        cluster = new RecoverableCluster(1);
+        administrator = new RandomAdministrator(cluster);
+        random = cluster.world.random().split();
+        administrator.create();
+        VolumeId id = administrator.volumes.firstKey();
+        Model model = administrator.volumes.get(id);
+        backedUp = cluster.state();
+        var backup = new StateExport(backedUp, cluster.millis(), 1);
+
+        administrator.work(Action.SNAPSHOT, id);
+        administrator.write(id, model);
+        cluster.killAll();
+        keepOnly(backup);
+        recoverAsDocumented();
+        check(id, model);
+
+        model.actions.remove(Action.SNAPSHOT);
+        assertThatThrownBy(() -> check(id, model)).hasMessageContaining("is held as NEWER_LAYERS");
     }
 
     private void note(String step) {
