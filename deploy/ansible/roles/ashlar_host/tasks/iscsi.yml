@@ -86,8 +86,19 @@
       loop: "{{ portals }}"
       register: ashlar_host_record
       changed_when: "'changed' in ashlar_host_record.stdout"
+      failed_when: false
       check_mode: false
       no_log: "{{ ashlar_host_chap_secret is defined }}"
+
+    # A separate task, since no_log hides the reason.
+    - name: Stop if a path could not be configured
+      ansible.builtin.fail:
+        msg: >-
+          iscsiadm could not configure the path to {{ failure.item }} (exit code {{ failure.rc }}):
+          {{ failure.stderr | default('') | replace(ashlar_host_chap_secret | default('SECRET', true) | string, 'SECRET') }}
+      vars:
+        failure: "{{ ashlar_host_record.results | rejectattr('rc', 'eq', 0) | first }}"
+      when: ashlar_host_record.results | rejectattr('rc', 'eq', 0) | list | length > 0
 
     - name: Attach the volumes
       when: ashlar_host_attach | bool

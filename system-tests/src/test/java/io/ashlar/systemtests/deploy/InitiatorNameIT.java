@@ -2,6 +2,7 @@ package io.ashlar.systemtests.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.packages.Packages;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,6 +64,14 @@ final class InitiatorNameIT {
                     .containsOnlyOnce("Name=")
                     .contains("InitiatorName=" + user.strip());
             assertThat(Ansible.changes(ansible.play(playbook.toString()).orThrow())).isZero();
+
+            servers.ssh(host, "rm -r /etc/iscsi/nodes && touch /etc/iscsi/nodes").orThrow();
+            Program.Result failed = ansible.play(playbook.toString(), "-vvv");
+            assertThat(failed.exitCode()).isNotZero();
+            assertThat(failed.output())
+                    .containsPattern(
+                            "the path to 203.0.113.11:3260 .exit code [0-9]+.: .*iscsiadm: ")
+                    .doesNotContain("secret-of-the-host");
         }
     }
 }
