@@ -55,6 +55,10 @@ final class DeployIT {
             addNode(id);
         }
         host = SERVERS.boot("app", 9, 0);
+        // Without an initiator in the kernel, iscsid exits at once. systemd then closes this
+        // socket,
+        // which can end an iscsiadm that has just connected.
+        ssh(host, "systemctl mask --now iscsid.socket");
         ansible.host(host);
         ansible.set("ashlar_package", deb.toString());
         ansible.set("ashlar_run_options", "--heap 512m");
