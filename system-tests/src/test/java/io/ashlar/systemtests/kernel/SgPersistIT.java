@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.guest.Initiators;
 import io.ashlar.systemtests.guest.KernelLab;
 import io.ashlar.systemtests.guest.WithLab;
@@ -237,6 +238,17 @@ final class SgPersistIT {
         script.run();
         DevCluster cluster = lab.cluster();
         assertThat(cluster.owner(1, VOLUME)).isEqualTo(owner);
+        // The fast timers would remove the paused node before the second write is sent.
+        cluster.api(1).change("PATCH", "/v1/settings", "{\"failover\": \"standard\"}");
+        Waiting.until(
+                "the standard timers apply",
+                RECONNECTED,
+                () ->
+                        cluster.api(owner)
+                                .status()
+                                .path("failoverTimers")
+                                .asString()
+                                .equals("standard"));
         // until the third node is out of the groups, no write is on all copies
         cluster.pauseNode(third);
         List<Program.Result> said;
@@ -257,6 +269,7 @@ final class SgPersistIT {
                                     "cat /tmp/second; grep -q 'Task Aborted' /tmp/second"));
         } finally {
             cluster.resumeNode(third);
+            cluster.api(owner).change("PATCH", "/v1/settings", "{\"failover\": \"auto\"}");
         }
         said.forEach(System.out::println);
         assertThat(said.get(3).exitCode()).as("both were in flight").isEqualTo(GOOD);
