@@ -55,10 +55,12 @@ final class BalanceRound {
     /** For each source, a usage that shows that its last move's space has been freed. */
     private final Map<DeviceId, Long> freedBelow = new HashMap<>();
 
-    /** For each source, why its last failed move failed. */
+    /** For each source, why its last move failed, if it did. */
     private final Map<DeviceId, String> failures = new HashMap<>();
 
+    /** The sources of the moves since the last {@link #takeProgress}. */
     private final Set<DeviceId> movedFrom = new HashSet<>();
+
     private int moved;
     private long movedBytes;
     private boolean isComplete = true;
@@ -109,7 +111,7 @@ final class BalanceRound {
         } while (awaitProgress());
         if (moved > 0) {
             LOG.info("moved {} replicas ({}) between devices", moved, ByteSize.format(movedBytes));
-            awaitFreedSpace();
+            awaitFreedSpace(isCurrent, onProgress);
         }
     }
 
@@ -171,16 +173,22 @@ final class BalanceRound {
     private void onMoved(Move move, long bytes) {
         moved++;
         movedFrom.add(move.from());
+        failures.remove(move.from());
         movedBytes += bytes;
         knownSizes.put(move.pg(), bytes);
         freedBelow.put(move.from(), device(move.from()).space().usedBytes() - bytes / 2);
         plan.onEnded(move, bytes);
     }
 
-    private void awaitFreedSpace() throws InterruptedException {
+    /** Deletions can take long, so neither a hung device nor a new drain waits for them. */
+    private void awaitFreedSpace(BooleanSupplier isCurrent, Runnable onProgress)
+            throws InterruptedException {
         long began = clock.nanos();
-        while (groups.isDeletingReplicas() && clock.nanos() - began < DURATION_NANOS_MAX) {
+        while (groups.isDeletingReplicas(isStalled.negate())
+                && isCurrent.getAsBoolean()
+                && clock.nanos() - began < DURATION_NANOS_MAX) {
             Thread.sleep(Duration.ofSeconds(1));
+            onProgress.run();
         }
         began = clock.nanos();
         do {
@@ -188,6 +196,7 @@ final class BalanceRound {
             freedBelow
                     .entrySet()
                     .removeIf(e -> device(e.getKey()).space().usedBytes() <= e.getValue());
+            onProgress.run();
         } while (!freedBelow.isEmpty() && clock.nanos() - began < FREEING_NANOS_MAX);
     }
 
@@ -199,17 +208,16 @@ final class BalanceRound {
         return moved > 0;
     }
 
-    /** The state of the selected devices' drains, also while the round runs. */
-    BlockedDrains.Progress progress(Predicate<DeviceId> isSelected) {
+    /** The state of the selected devices' drains. It reports each move once. */
+    BlockedDrains.Progress takeProgress(Predicate<DeviceId> isSelected) {
         Map<DeviceId, String> failed = new HashMap<>(failures);
-        plan.awaitingStalled().forEach(id -> failed.put(id, "the devices that have space hang"));
-        failed.keySet()
-                .removeIf(id ->
-                        movedFrom.contains(id) || !isSelected.test(id) || !plan.hasStopped(id));
+        plan.awaitingStalled()
+                .forEach(id -> failed.put(id, "the devices that have space hang, or did recently"));
+        failed.keySet().removeIf(id -> !isSelected.test(id) || !plan.hasStopped(id));
+        Set<DeviceId> sources = Set.copyOf(movedFrom);
+        movedFrom.clear();
         return new BlockedDrains.Progress(
-                Set.copyOf(movedFrom),
-                plan.undrained().stream().filter(isSelected).toList(),
-                failed);
+                sources, plan.undrained().stream().filter(isSelected).toList(), failed);
     }
 
     /** Whether every move that the plan had was made. */

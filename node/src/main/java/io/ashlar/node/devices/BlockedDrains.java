@@ -15,9 +15,9 @@ final class BlockedDrains {
     /**
      * What a round has done so far.
      *
-     * @param movedFrom the devices off which a replica has moved
+     * @param movedFrom the devices off which a replica has moved since the last report
      * @param withoutSpace the draining devices whose remaining replicas fit nowhere
-     * @param failures for each draining device off which all moves failed, the last reason
+     * @param failures for each draining device that has stopped after a failed move, the reason
      */
     record Progress(
             Set<DeviceId> movedFrom, List<DeviceId> withoutSpace, Map<DeviceId, String> failures) {}

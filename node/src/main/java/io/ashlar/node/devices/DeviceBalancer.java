@@ -191,10 +191,10 @@ public final class DeviceBalancer {
                 inputs.replicas,
                 () -> hasSameDevices(node) && excluded.containsAll(unfit.get()),
                 () -> {
-                    drains.onProgress(round.progress(node::isDraining), clock.nanos());
+                    drains.onProgress(round.takeProgress(node::isDraining), clock.nanos());
                     publishBlockedDrains();
                 });
-        drains.onRound(round.progress(node::isDraining), clock.nanos());
+        drains.onRound(round.takeProgress(node::isDraining), clock.nanos());
         publishBlockedDrains();
         futile.compute(scope, (_, _) -> round.isComplete() && !round.hasMoved() ? inputs : null);
         if (!round.isComplete() && !round.hasMoved()) {
@@ -202,8 +202,9 @@ public final class DeviceBalancer {
         }
     }
 
+    /** Also during the hold-down time after a hang. */
     private boolean isStalled(DeviceId device) {
-        return groups.latencies().slowness().hangs().isStalled(self.node(), device);
+        return groups.latencies().slowness().hangs().isAvoided(self.node(), device);
     }
 
     /**

@@ -72,9 +72,11 @@ public final class LocalDevices {
         return all().stream().filter(device -> device.failure().isEmpty()).toList();
     }
 
-    /** Whether a working device is deleting a replica chunk by chunk, which takes a while. */
-    public boolean isDeletingReplicas() {
-        return devices.stream().anyMatch(each -> each.failure().isEmpty() && each.isDeleting());
+    /** Whether a selected, working device is deleting a replica chunk by chunk. */
+    public boolean isDeletingReplicas(Predicate<DeviceId> isSelected) {
+        return devices.stream()
+                .filter(each -> isSelected.test(each.id()))
+                .anyMatch(each -> each.failure().isEmpty() && each.isDeleting());
     }
 
     /** The free space of the fullest local device; 0 if one accepts no writes. */

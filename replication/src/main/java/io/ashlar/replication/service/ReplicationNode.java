@@ -290,9 +290,9 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
         devices.avoid(isFailing);
     }
 
-    /** Whether a working device is deleting a replica chunk by chunk, which takes a while. */
-    public boolean isDeletingReplicas() {
-        return devices.isDeletingReplicas();
+    /** Whether a selected, working device is deleting a replica chunk by chunk. */
+    public boolean isDeletingReplicas(Predicate<DeviceId> isSelected) {
+        return devices.isDeletingReplicas(isSelected);
     }
 
     /** Adds a device at run time. */
