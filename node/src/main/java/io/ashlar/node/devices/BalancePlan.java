@@ -49,6 +49,10 @@ final class BalancePlan {
         private long availableBytes = Long.MAX_VALUE;
 
         private boolean isStalled;
+        private boolean isDeleting;
+
+        /** The replicas whose moves have failed, with their sizes. */
+        private final Map<PgId, Long> failed = new TreeMap<>();
 
         /**
          * @param usableBytes the usage at which it refuses writes
@@ -110,7 +114,9 @@ final class BalancePlan {
         List<Disk> idle =
                 active.stream()
                         .filter(disk -> !busy.contains(disk.id) && !disk.isStalled)
-                        .sorted(Comparator.comparingDouble(Disk::fill))
+                        .sorted(
+                                Comparator.comparing((Disk disk) -> disk.isDeleting)
+                                        .thenComparingDouble(Disk::fill))
                         .toList();
         for (Disk from : sources()) {
             if (idle.isEmpty() || busy.contains(from.id)) {
@@ -139,6 +145,11 @@ final class BalancePlan {
     void onMeasured(DeviceId id, long availableBytes, boolean isStalled) {
         disk(id).availableBytes = availableBytes;
         disk(id).isStalled = isStalled;
+    }
+
+    /** A device refuses replicas while it deletes one chunk by chunk, so it is chosen last. */
+    void setDeleting(DeviceId id, boolean isDeleting) {
+        disk(id).isDeleting = isDeleting;
     }
 
     /** Whether a running move of a drain must stop, before it fills its destination. */
@@ -193,12 +204,25 @@ final class BalancePlan {
     }
 
     /**
-     * @param movedBytes what it has really moved; 0 if it failed
+     * @param movedBytes what it has really moved
      */
     void onEnded(Move move, long movedBytes) {
         busy.remove(move.from);
         busy.remove(move.to);
         transfer(move, movedBytes - move.bytes);
+    }
+
+    /** The replica stays out of the plan until {@link #retry}. */
+    void onFailed(Move move) {
+        onEnded(move, 0);
+        disk(move.from).failed.put(move.pg, move.bytes);
+    }
+
+    /** Plans a device's failed moves again. */
+    void retry(DeviceId id) {
+        Disk from = disk(id);
+        from.replicas.putAll(from.failed);
+        from.failed.clear();
     }
 
     private void transfer(Move move, long bytes) {

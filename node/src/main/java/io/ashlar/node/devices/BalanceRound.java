@@ -40,6 +40,12 @@ final class BalanceRound {
     /** Writes may hide the freed space, so the wait for it is bounded. */
     private static final long FREEING_NANOS_MAX = Duration.ofSeconds(30).toNanos();
 
+    /** Devices measure their space once a second. */
+    private static final long FREEING_NANOS_MIN = Duration.ofSeconds(2).toNanos();
+
+    /** The pause before failed moves are repeated. */
+    static final Duration RETRY_DELAY = Duration.ofSeconds(10);
+
     private record Ended(Move move, MoveOutcome outcome) {}
 
     private final BalancePlan plan;
@@ -58,11 +64,18 @@ final class BalanceRound {
     /** For each source, why its last move failed, if it did. */
     private final Map<DeviceId, String> failures = new HashMap<>();
 
+    private final Map<DeviceId, Long> failedNanos = new HashMap<>();
+
     /** The sources of the moves since the last {@link #takeProgress}. */
     private final Set<DeviceId> movedFrom = new HashSet<>();
 
     private int moved;
     private long movedBytes;
+    private long movedNanos;
+
+    /** When a moved replica was last known to be not yet deleted from its source. */
+    private long deletingNanos;
+
     private boolean isComplete = true;
 
     /**
@@ -103,15 +116,15 @@ final class BalanceRound {
             } else if (clock.nanos() - began > DURATION_NANOS_MAX) {
                 isComplete = false;
             } else {
+                retryStoppedDrains();
                 for (Optional<Move> next = plan.next(); next.isPresent(); next = plan.next()) {
                     start(next.get());
                 }
             }
             onProgress.run();
-        } while (awaitProgress());
+        } while (awaitProgress() || awaitFreedSpace(isCurrent));
         if (moved > 0) {
             LOG.info("moved {} replicas ({}) between devices", moved, ByteSize.format(movedBytes));
-            awaitFreedSpace(isCurrent, onProgress);
         }
     }
 
@@ -135,10 +148,20 @@ final class BalanceRound {
             boolean stalls = isStalled.test(id);
             isComplete &= !stalls;
             plan.onMeasured(id, device(id).space().availableBytes(), stalls);
+            plan.setDeleting(id, groups.isDeletingReplicas(id::equals));
         }
         running.stream()
                 .filter(plan::isOutOfRoom)
                 .forEach(move -> groups.cancelMove(move.pg(), "its destination is nearly full"));
+    }
+
+    /** Other moves may keep the round running for long. */
+    private void retryStoppedDrains() {
+        failedNanos.forEach((id, nanos) -> {
+            if (clock.nanos() - nanos >= RETRY_DELAY.toNanos() && plan.hasStopped(id)) {
+                plan.retry(id);
+            }
+        });
     }
 
     private void start(Move move) {
@@ -163,7 +186,8 @@ final class BalanceRound {
                 case MoveOutcome.NotMoved(String reason) -> {
                     isComplete = false;
                     failures.put(next.move.from(), reason);
-                    plan.onEnded(next.move, 0);
+                    failedNanos.put(next.move.from(), clock.nanos());
+                    plan.onFailed(next.move);
                 }
             }
         }
@@ -172,6 +196,8 @@ final class BalanceRound {
 
     private void onMoved(Move move, long bytes) {
         moved++;
+        movedNanos = clock.nanos();
+        deletingNanos = movedNanos;
         movedFrom.add(move.from());
         failures.remove(move.from());
         movedBytes += bytes;
@@ -180,24 +206,26 @@ final class BalanceRound {
         plan.onEnded(move, bytes);
     }
 
-    /** Deletions can take long, so neither a hung device nor a new drain waits for them. */
-    private void awaitFreedSpace(BooleanSupplier isCurrent, Runnable onProgress)
-            throws InterruptedException {
-        long began = clock.nanos();
-        while (groups.isDeletingReplicas(isStalled.negate())
-                && isCurrent.getAsBoolean()
-                && clock.nanos() - began < DURATION_NANOS_MAX) {
-            Thread.sleep(Duration.ofSeconds(1));
-            onProgress.run();
+    /**
+     * Waits a second for the sources to free their space. Returns false if there is nothing more to
+     * wait for. Deletions can take long, so neither a hung device nor a new drain waits for them.
+     */
+    private boolean awaitFreedSpace(BooleanSupplier isCurrent) throws InterruptedException {
+        if (moved == 0) {
+            return false;
         }
-        began = clock.nanos();
-        do {
-            Thread.sleep(Duration.ofSeconds(2)); // devices measure their space once a second
-            freedBelow
-                    .entrySet()
-                    .removeIf(e -> device(e.getKey()).space().usedBytes() <= e.getValue());
-            onProgress.run();
-        } while (!freedBelow.isEmpty() && clock.nanos() - began < FREEING_NANOS_MAX);
+        long now = clock.nanos();
+        if (now - movedNanos < DURATION_NANOS_MAX
+                && isCurrent.getAsBoolean()
+                && groups.isDeletingReplicas(isStalled.negate())) {
+            deletingNanos = now;
+        }
+        freedBelow.entrySet().removeIf(e -> device(e.getKey()).space().usedBytes() <= e.getValue());
+        if (now - deletingNanos >= (freedBelow.isEmpty() ? FREEING_NANOS_MIN : FREEING_NANOS_MAX)) {
+            return false;
+        }
+        Thread.sleep(Duration.ofSeconds(1));
+        return true;
     }
 
     private ChunkDevice device(DeviceId id) {

@@ -40,9 +40,6 @@ public final class DeviceBalancer {
 
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    /** The pause after a round in which all moves failed. */
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
-
     private static final long KNOWN_SIZES_NANOS = Duration.ofHours(6).toNanos();
 
     /** From this fill on, balancing no longer waits for replicas that arrive or leave. */
@@ -189,7 +186,10 @@ public final class DeviceBalancer {
         var round = new BalanceRound(plan, devices, groups, clock, knownSizes, this::isStalled);
         round.run(
                 inputs.replicas,
-                () -> hasSameDevices(node) && excluded.containsAll(unfit.get()),
+                () ->
+                        hasSameDevices(node)
+                                && excluded.containsAll(unfit.get())
+                                && !hasSlowTarget(disks),
                 () -> {
                     drains.onProgress(round.takeProgress(node::isDraining), clock.nanos());
                     publishBlockedDrains();
@@ -198,8 +198,13 @@ public final class DeviceBalancer {
         publishBlockedDrains();
         futile.compute(scope, (_, _) -> round.isComplete() && !round.hasMoved() ? inputs : null);
         if (!round.isComplete() && !round.hasMoved()) {
-            Thread.sleep(RETRY_DELAY);
+            Thread.sleep(BalanceRound.RETRY_DELAY);
         }
+    }
+
+    private boolean hasSlowTarget(List<Disk> disks) {
+        Slowness slowness = groups.latencies().slowness();
+        return disks.stream().anyMatch(disk -> !disk.isDraining && slowness.isSlow(disk.id));
     }
 
     /** Also during the hold-down time after a hang. */

@@ -69,6 +69,31 @@ class BalancePlanTest {
     }
 
     @Test
+    void aDeviceThatDeletesIsTheLastChoice() {
+        Disk emptiest = add(4000, false, 0, 0);
+        Disk other = add(4000, false, 4, 200);
+        add(4000, true, 1, 200);
+        var plan = new BalancePlan(disks, false);
+        plan.setDeleting(emptiest.id, true);
+
+        assertThat(plan.next()).map(Move::to).contains(other.id);
+    }
+
+    @Test
+    void aFailedMoveIsPlannedAgainOnlyOnRequest() {
+        add(4000, false, 0, 0);
+        Disk draining = add(4000, true, 1, 200);
+        var plan = new BalancePlan(disks, false);
+        Move move = plan.next().orElseThrow();
+        plan.onFailed(move);
+        assertThat(plan.next()).isEmpty();
+        assertThat(plan.hasStopped(draining.id)).isTrue();
+
+        plan.retry(draining.id);
+        assertThat(plan.next()).contains(move);
+    }
+
+    @Test
     void aLackOfSpaceIsKnownWhileAnotherDrainRuns() {
         add(1000, false, 0, 0);
         Disk tooLarge = add(4000, true, 1, 2000);
@@ -249,7 +274,7 @@ class BalancePlanTest {
         plan.onMeasured(other.id, 20 * GIB, false);
         assertThat(plan.isOutOfRoom(move)).isTrue();
 
-        plan.onEnded(move, 0);
+        plan.onFailed(move);
         plan.onMeasured(other.id, 55 * GIB, false);
         assertThat(plan.next()).isEmpty();
         assertThat(plan.undrained()).containsExactly(draining.id);

@@ -54,6 +54,7 @@ import io.ashlar.replication.group.shared.ScrubBudget;
 import io.ashlar.replication.group.shared.Turns;
 import io.ashlar.replication.group.shared.VolumeChanges;
 import io.ashlar.replication.latency.LatencyMonitor;
+import io.ashlar.replication.latency.Slowness;
 import io.ashlar.replication.lease.DataLinks;
 import io.ashlar.replication.lease.HistoryWatch;
 import io.ashlar.replication.lease.LeaseRelease;
@@ -140,8 +141,7 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
             Executor loader,
             Consumer<String> fatal) {
         NodeId self = transport.self().node();
-        this.devices =
-                new LocalDevices(self, rules, loader, id -> latencies().slowness().isSlow(id));
+        this.devices = new LocalDevices(self, rules, loader, id -> isSlowOrHung(self, id));
         devices.forEach(this.devices::add);
         this.firstShard = shards.getFirst();
         this.livenessShard = livenessShard;
@@ -283,6 +283,11 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
     /** The working devices as the groups see them, each with its own chunks after a split. */
     public List<ChunkDevice> devices() {
         return devices.working();
+    }
+
+    private boolean isSlowOrHung(NodeId self, DeviceId device) {
+        Slowness slowness = latencies().slowness();
+        return slowness.isSlow(device) || slowness.hangs().isAvoided(self, device);
     }
 
     /** Places new replicas on other devices than these, if possible. */

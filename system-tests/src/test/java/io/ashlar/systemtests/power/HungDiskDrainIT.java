@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 final class HungDiskDrainIT {
     private static final Path DIRECTORY =
             Path.of(System.getProperty("ashlar.target"), "hung-drain").toAbsolutePath().normalize();
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final int NODE = 2;
     private static final int FIRST = 0;
     private static final int HANGING = 1;
@@ -57,8 +57,9 @@ final class HungDiskDrainIT {
     }
 
     private void drainUnderLoad(CuttableDisk disk) throws Exception {
-        int lun = cluster.volume("load", "256MiB");
-        VerifyingLoad load = new VerifyingLoad(LoadPlan.DEFAULT.withWorkers(2, 0));
+        int lun = cluster.volume("load", "1GiB");
+        VerifyingLoad load =
+                new VerifyingLoad(LoadPlan.DEFAULT.withWorkers(2, 0).withRegionBytes(512 << 20));
         try (MultipathClient host = cluster.host("load", lun, MultipathOptions.DEFAULT, 1, 3)) {
             load.fill(host);
             splitThePool();
@@ -76,43 +77,58 @@ final class HungDiskDrainIT {
     private void splitThePool() throws Exception {
         int groups = 2 * cluster.api(1).placementGroups().size();
         cluster.ashlar(1, "pool", "set", "default", "--groups", Integer.toString(groups)).orThrow();
-        Waiting.until(
+        await(
                 "the pool is split",
-                TIMEOUT,
                 () -> cluster.api(1).placementGroups().size() == groups && cluster.isWhole());
     }
 
     private void hangTheSourceOfADrain(CuttableDisk disk) throws Exception {
         int before = replicas(HANGING);
         change("drain", HANGING);
-        Waiting.until("two replicas have moved", TIMEOUT, () -> replicas(HANGING) < before - 1);
+        await("two replicas have moved", () -> replicas(HANGING) < before - 1);
         disk.setHung(true);
-        Waiting.until("the hang is reported", TIMEOUT, () -> health().contains("DEVICE_HUNG"));
+        await("the hang is reported", () -> health().contains("DEVICE_HUNG"));
         change("drain", FIRST);
-        Waiting.until("the working disk is drained", TIMEOUT, () -> replicas(FIRST) == 0);
+        // The few replicas that came from the hung disk cannot move before it has deleted them.
+        await(
+                "the working disk is drained as far as possible",
+                () ->
+                        replicas(FIRST) == 0
+                                || (replicas(FIRST) < before / 4
+                                        && health().contains("DRAIN_BLOCKED")));
         disk.setHung(false);
         awaitDrained(HANGING);
+        awaitDrained(FIRST);
     }
 
     private void hangTheOnlyDestination(CuttableDisk disk) throws Exception {
         disk.setHung(true);
         change("uncordon", HANGING);
         change("drain", LAST);
-        Waiting.until("the drain is blocked", TIMEOUT, () -> health().contains("DRAIN_BLOCKED"));
+        await("the drain is blocked", () -> health().contains("DRAIN_BLOCKED"));
         assertThat(replicas(HANGING)).isZero();
         change("uncordon", FIRST);
-        Waiting.until("the drain continues", TIMEOUT, () -> replicas(FIRST) > 0);
+        await("the drain continues", () -> replicas(FIRST) > 0);
         disk.setHung(false);
         awaitDrained(LAST);
     }
 
     private void awaitDrained(int device) throws Exception {
-        Waiting.until(
+        await(
                 "disk " + device + " is drained",
-                TIMEOUT,
-                () -> replicas(device) == 0
-                        && cluster.isWhole()
-                        && !health().contains("DRAIN_BLOCKED"));
+                () ->
+                        replicas(device) == 0
+                                && cluster.isWhole()
+                                && !health().contains("DRAIN_BLOCKED"));
+    }
+
+    private void await(String what, Waiting.Condition condition) throws InterruptedException {
+        Waiting.until(what, TIMEOUT, condition, this::describe);
+    }
+
+    private String describe() throws Exception {
+        return "replicas %s; %s"
+                .formatted(List.of(replicas(FIRST), replicas(HANGING), replicas(LAST)), health());
     }
 
     private void change(String verb, int device) throws Exception {

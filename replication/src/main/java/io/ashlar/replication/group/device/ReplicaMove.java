@@ -176,7 +176,8 @@ final class ReplicaMove implements Mirror.Listener {
                         .hangs()
                         .isHung(environment.self().node(), target.id())) {
             cancel("device " + target.id() + " delays writes");
-        } else if (copier.isStalled(nowNanos, COPY_NANOS_MAX)) {
+        } else if (copier.isStalled(nowNanos, COPY_NANOS_MAX)
+                || device.stalledNanos() > COPY_NANOS_MAX) {
             cancel("a device hangs");
         }
         if (state == State.PROPOSED
