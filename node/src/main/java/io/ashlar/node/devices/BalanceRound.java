@@ -146,9 +146,10 @@ final class BalanceRound {
     private void checkDevices() {
         for (DeviceId id : plan.devices()) {
             boolean stalls = isStalled.test(id);
-            isComplete &= !stalls;
+            boolean deletes = groups.isDeletingReplicas(id::equals);
+            isComplete &= !stalls && !deletes;
             plan.onMeasured(id, device(id).space().availableBytes(), stalls);
-            plan.setDeleting(id, groups.isDeletingReplicas(id::equals));
+            plan.setDeleting(id, deletes);
         }
         running.stream()
                 .filter(plan::isOutOfRoom)
@@ -165,6 +166,11 @@ final class BalanceRound {
     }
 
     private void start(Move move) {
+        if (groups.deviceOf(move.pg()).filter(now -> now.id().equals(move.from())).isEmpty()) {
+            isComplete = false; // it has been rebuilt elsewhere, or deleted
+            plan.onEnded(move, 0);
+            return;
+        }
         running.add(move);
         groups.moveReplica(move.pg(), move.to(), outcome -> ended.add(new Ended(move, outcome)));
     }

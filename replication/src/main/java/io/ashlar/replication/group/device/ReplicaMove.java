@@ -55,6 +55,8 @@ final class ReplicaMove implements Mirror.Listener {
     private long submittedNanos;
     private long delayedWrite = -1;
     private long delayedNanos;
+    private long progressBytes = -1;
+    private long progressNanos;
 
     /**
      * @param epoch of the current configuration, of which this process is a member
@@ -167,6 +169,10 @@ final class ReplicaMove implements Mirror.Listener {
             delayedWrite = delayed;
             delayedNanos = nowNanos;
         }
+        if (copier.copiedBytes() != progressBytes) {
+            progressBytes = copier.copiedBytes();
+            progressNanos = nowNanos;
+        }
         if (target.failure().isPresent() || device.failure().isPresent()) {
             cancel("a device has failed");
         } else if (nowNanos - delayedNanos > DELAY_NANOS_MAX
@@ -176,8 +182,7 @@ final class ReplicaMove implements Mirror.Listener {
                         .hangs()
                         .isHung(environment.self().node(), target.id())) {
             cancel("device " + target.id() + " delays writes");
-        } else if (copier.isStalled(nowNanos, COPY_NANOS_MAX)
-                || device.stalledNanos() > COPY_NANOS_MAX) {
+        } else if (copier.isStalled(nowNanos, COPY_NANOS_MAX) || waitsForHungSource(nowNanos)) {
             cancel("a device hangs");
         }
         if (state == State.PROPOSED
@@ -185,6 +190,13 @@ final class ReplicaMove implements Mirror.Listener {
             submit();
         }
         copier.proceed();
+    }
+
+    /** Also before the first copy. A stuck read of another replica does not end this move. */
+    private boolean waitsForHungSource(long nowNanos) {
+        return state == State.COPYING
+                && device.stalledNanos() > COPY_NANOS_MAX
+                && nowNanos - progressNanos > DELAY_NANOS_MAX;
     }
 
     /** Ends the move as soon as that is safe. It may still succeed. */
