@@ -21,6 +21,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -54,6 +55,7 @@ final class BalanceRound {
     private final Clock clock;
     private final Map<PgId, Long> knownSizes;
     private final Predicate<DeviceId> isStalled;
+    private final BiPredicate<PgId, DeviceId> isOn;
     private final Map<DeviceId, Double> compression = new HashMap<>();
     private final Set<Move> running = new HashSet<>();
     private final BlockingQueue<Ended> ended = new LinkedBlockingQueue<>();
@@ -61,10 +63,7 @@ final class BalanceRound {
     /** For each source, a usage that shows that its last move's space has been freed. */
     private final Map<DeviceId, Long> freedBelow = new HashMap<>();
 
-    /** For each source, why its last move failed, if it did. */
-    private final Map<DeviceId, String> failures = new HashMap<>();
-
-    private final Map<DeviceId, Long> failedNanos = new HashMap<>();
+    private final MoveFailures failures = new MoveFailures();
 
     /** The sources of the moves since the last {@link #takeProgress}. */
     private final Set<DeviceId> movedFrom = new HashSet<>();
@@ -81,6 +80,7 @@ final class BalanceRound {
     /**
      * @param knownSizes of replicas that have moved recently, updated by this round. They keep an
      *     underestimated replica from moving back and forth
+     * @param isOn whether the current configuration names this device for the node's replica
      */
     BalanceRound(
             BalancePlan plan,
@@ -88,7 +88,9 @@ final class BalanceRound {
             ReplicationNode groups,
             Clock clock,
             Map<PgId, Long> knownSizes,
-            Predicate<DeviceId> isStalled) {
+            Predicate<DeviceId> isStalled,
+            BiPredicate<PgId, DeviceId> isOn) {
+        this.isOn = isOn;
         this.isStalled = isStalled;
         this.plan = plan;
         this.devices = devices;
@@ -138,7 +140,7 @@ final class BalanceRound {
                                     pg, Math.max(bytes, knownSizes.getOrDefault(pg, 0L))));
         } catch (TimeoutException _) {
             isComplete = false;
-            failures.put(source.id, "it does not answer");
+            failures.onFailed(source.id, "it does not answer", clock.nanos());
             LOG.warn("device {} does not answer, so no replicas are moved off it", source.id);
         }
     }
@@ -158,15 +160,13 @@ final class BalanceRound {
 
     /** Other moves may keep the round running for long. */
     private void retryStoppedDrains() {
-        failedNanos.forEach((id, nanos) -> {
-            if (clock.nanos() - nanos >= RETRY_DELAY.toNanos() && plan.hasStopped(id)) {
-                plan.retry(id);
-            }
-        });
+        failures.olderThan(RETRY_DELAY, clock.nanos()).stream()
+                .filter(plan::hasStopped)
+                .forEach(plan::retry);
     }
 
     private void start(Move move) {
-        if (groups.deviceOf(move.pg()).filter(now -> now.id().equals(move.from())).isEmpty()) {
+        if (!isOn.test(move.pg(), move.from())) {
             isComplete = false; // it has been rebuilt elsewhere, or deleted
             plan.onEnded(move, 0);
             return;
@@ -191,8 +191,7 @@ final class BalanceRound {
                                 (long) (bytes * compression.getOrDefault(next.move.from(), 1.0)));
                 case MoveOutcome.NotMoved(String reason) -> {
                     isComplete = false;
-                    failures.put(next.move.from(), reason);
-                    failedNanos.put(next.move.from(), clock.nanos());
+                    failures.onFailed(next.move.from(), reason, clock.nanos());
                     plan.onFailed(next.move);
                 }
             }
@@ -205,7 +204,7 @@ final class BalanceRound {
         movedNanos = clock.nanos();
         deletingNanos = movedNanos;
         movedFrom.add(move.from());
-        failures.remove(move.from());
+        failures.onMoved(move.from());
         movedBytes += bytes;
         knownSizes.put(move.pg(), bytes);
         freedBelow.put(move.from(), device(move.from()).space().usedBytes() - bytes / 2);
@@ -244,10 +243,10 @@ final class BalanceRound {
 
     /** The state of the selected devices' drains. It reports each move once. */
     BlockedDrains.Progress takeProgress(Predicate<DeviceId> isSelected) {
-        Map<DeviceId, String> failed = new HashMap<>(failures);
+        Map<DeviceId, String> failed = failures.reasons(plan::hasStopped);
         plan.awaitingStalled()
                 .forEach(id -> failed.put(id, "the devices that have space hang, or did recently"));
-        failed.keySet().removeIf(id -> !isSelected.test(id) || !plan.hasStopped(id));
+        failed.keySet().removeIf(id -> !isSelected.test(id));
         Set<DeviceId> sources = Set.copyOf(movedFrom);
         movedFrom.clear();
         return new BlockedDrains.Progress(

@@ -17,7 +17,7 @@ final class BlockedDrains {
      *
      * @param movedFrom the devices off which a replica has moved since the last report
      * @param withoutSpace the draining devices whose remaining replicas fit nowhere
-     * @param failures for each draining device that has stopped after a failed move, the reason
+     * @param failures for each draining device whose moves fail, the reason
      */
     record Progress(
             Set<DeviceId> movedFrom, List<DeviceId> withoutSpace, Map<DeviceId, String> failures) {}

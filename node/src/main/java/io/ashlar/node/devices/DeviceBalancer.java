@@ -183,7 +183,9 @@ public final class DeviceBalancer {
             return;
         }
         BlockedDrains drains = blocked.computeIfAbsent(scope, _ -> new BlockedDrains());
-        var round = new BalanceRound(plan, devices, groups, clock, knownSizes, this::isStalled);
+        var round =
+                new BalanceRound(
+                        plan, devices, groups, clock, knownSizes, this::isStalled, this::isOn);
         round.run(
                 inputs.replicas,
                 () ->
@@ -200,6 +202,12 @@ public final class DeviceBalancer {
         if (!round.isComplete() && !round.hasMoved()) {
             Thread.sleep(BalanceRound.RETRY_DELAY);
         }
+    }
+
+    private boolean isOn(PgId pg, DeviceId device) {
+        PgConfig group = view.get().placementGroups().get(pg);
+        Member member = group == null ? null : group.members().get(self.node());
+        return member != null && member.device().equals(device);
     }
 
     private boolean hasSlowTarget(List<Disk> disks) {
