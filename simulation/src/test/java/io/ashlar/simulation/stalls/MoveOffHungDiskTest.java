@@ -16,7 +16,9 @@ import io.ashlar.simulation.world.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A group's only replica stays on its hung disk, so only a deadline ends its move. */
@@ -26,6 +28,16 @@ final class MoveOffHungDiskTest {
 
     @Test
     void theMoveFailsAndTheDataSurvives() {
+        assertMoveFails(SimDisk::hang, LONG);
+    }
+
+    @Test
+    @Tag("long")
+    void alsoIfTheDiskReportsNoStall() {
+        assertMoveFails(SimDisk::keepBusy, 310 * SimWorld.SECOND);
+    }
+
+    private static void assertMoveFails(ObjLongConsumer<SimDisk> fault, long withinNanos) {
         SimulatedCluster cluster =
                 new SimulatedCluster(
                         SEED,
@@ -44,10 +56,10 @@ final class MoveOffHungDiskTest {
                 cluster.disksOf(member.node()).stream()
                         .collect(Collectors.partitioningBy(d -> d.id().equals(member.device())));
 
-        isSource.get(true).getFirst().hang(LONG + SimWorld.SECOND);
+        fault.accept(isSource.get(true).getFirst(), withinNanos + SimWorld.SECOND);
         List<MoveOutcome> outcomes = new ArrayList<>();
         groups.moveReplica(group.id(), isSource.get(false).getFirst().id(), outcomes::add);
-        world.runFor(LONG);
+        world.runFor(withinNanos);
 
         assertThat(outcomes).containsExactly(new MoveOutcome.NotMoved("a device hangs"));
         cluster.convergence().await(LONG);

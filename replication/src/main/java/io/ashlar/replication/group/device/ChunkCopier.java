@@ -73,6 +73,9 @@ final class ChunkCopier {
     private boolean isStopped;
     private long copiedBytes;
 
+    /** When it began, or last had a range to copy. */
+    private long activeNanos;
+
     /**
      * @param mayStore whether the target has space; if not, it stops this copier
      * @param onCopied called once all chunks are durable on the target
@@ -89,6 +92,7 @@ final class ChunkCopier {
         this.source = source;
         this.mirror = mirror;
         this.onCopied = onCopied;
+        this.activeNanos = environment.clock().nanos();
     }
 
     /** Call once all writes that preceded the mirror have completed. */
@@ -113,6 +117,11 @@ final class ChunkCopier {
         return !inFlight.isEmpty() && nowNanos - inFlight.getFirst().beganNanos > limitNanos;
     }
 
+    /** Whether it has had nothing to copy for longer than this. A wait for budget is not idle. */
+    boolean isIdle(long nowNanos, long limitNanos) {
+        return nowNanos - activeNanos > limitNanos;
+    }
+
     /** Notes a mirrored write. A member's blocks change only by log entries. */
     void onWrite(List<StoreOp> ops) {
         inFlight.forEach(piece -> piece.onWrite(ops));
@@ -122,6 +131,7 @@ final class ChunkCopier {
     void proceed() {
         while (isRunning && inFlight.size() < PIECES_IN_FLIGHT_MAX && hasNextRange()) {
             long now = environment.clock().nanos();
+            activeNanos = now;
             Piece piece = new Piece(ranges.getFirst(), now);
             if (!environment
                     .copies()

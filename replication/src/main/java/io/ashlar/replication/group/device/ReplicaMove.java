@@ -33,6 +33,9 @@ final class ReplicaMove implements Mirror.Listener {
 
     private static final long COPY_NANOS_MAX = 60_000_000_000L;
 
+    /** For the writes before and after the copy, and for a listing, which is slow on a busy HDD. */
+    private static final long IDLE_NANOS_MAX = 300_000_000_000L;
+
     private enum State {
         COPYING,
         PROPOSED,
@@ -182,7 +185,7 @@ final class ReplicaMove implements Mirror.Listener {
                         .hangs()
                         .isHung(environment.self().node(), target.id())) {
             cancel("device " + target.id() + " delays writes");
-        } else if (copier.isStalled(nowNanos, COPY_NANOS_MAX) || waitsForHungSource(nowNanos)) {
+        } else if (copier.isStalled(nowNanos, COPY_NANOS_MAX) || waitsForHungDevice(nowNanos)) {
             cancel("a device hangs");
         }
         if (state == State.PROPOSED
@@ -192,11 +195,12 @@ final class ReplicaMove implements Mirror.Listener {
         copier.proceed();
     }
 
-    /** Also before the first copy. A stuck read of another replica does not end this move. */
-    private boolean waitsForHungSource(long nowNanos) {
+    /** Also with no piece in flight. A stuck read of another replica does not end this move. */
+    private boolean waitsForHungDevice(long nowNanos) {
         return state == State.COPYING
-                && device.stalledNanos() > COPY_NANOS_MAX
-                && nowNanos - progressNanos > DELAY_NANOS_MAX;
+                && (copier.isIdle(nowNanos, IDLE_NANOS_MAX)
+                        || (device.stalledNanos() > COPY_NANOS_MAX
+                                && nowNanos - progressNanos > DELAY_NANOS_MAX));
     }
 
     /** Ends the move as soon as that is safe. It may still succeed. */
