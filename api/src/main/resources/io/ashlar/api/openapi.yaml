@@ -421,8 +421,8 @@ paths:
       summary: Start or end the drain of a device.
       description: >-
         `DRAINING`: the node moves the device's replicas to its other devices, and its weight no longer
-        includes the device. The drain is complete when the device has 0 `replicas`. `ACTIVE` ends it.
-        Needs format version 2.
+        includes the device. The drain is complete when the device has 0 `replicas` and no `fragments`.
+        `ACTIVE` ends it. Needs format version 2.
       x-ashlar-audit: set disk {device} of node {node} to {state}
       x-ashlar-role: admin
       x-ashlar-verbs: [device drain, device uncordon]
@@ -3649,7 +3649,7 @@ components:
         fileSystemFreeBytes: {type: [integer, 'null'], format: int64}
         formerLayoutBytes: {type: [integer, 'null'], format: int64, description: Estimated bytes still to migrate from an older on-disk format}
         sizeBytes: {type: [integer, 'null'], format: int64, description: 'Size of its file system, or the configured limit; `capacityBytes` is the part that the device can use'}
-        replicas: {type: [integer, 'null'], description: In-sync replicas on it}
+        replicas: {type: [integer, 'null'], description: 'In-sync replicas on it; while it is draining, also those that catch up or are kept'}
         draining: {type: [boolean, 'null'], description: Whether its replicas move to the node's other devices}
         fragments: {type: [boolean, 'null'], description: 'True if it may have fragments of erasure-coded data, or absent'}
         deviceClass: {type: [string, 'null'], description: '`nvme`, `ssd` or `hdd`; absent before format version 3'}

@@ -104,7 +104,7 @@ function diskState({ device }) {
     return badge("Unknown", "neutral");
   }
   if (device.draining) {
-    return badge(device.replicas === 0 ? "Drained" : "Draining", "info");
+    return badge(device.replicas === 0 && !device.fragments ? "Drained" : "Draining", "info");
   }
   if (!device.writable) {
     return badge("Full", "critical");

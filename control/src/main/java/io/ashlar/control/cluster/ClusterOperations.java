@@ -151,6 +151,11 @@ public record ClusterOperations(
                         .map(group -> group.members().get(process.node()))
                         .filter(member -> member != null && member.device().equals(device.id()))
                         .count();
+        boolean isDraining = node != null && node.isDraining(device.id());
+        if (isDraining) {
+            // A learner may become the only copy, after the operator has seen "drained".
+            replicas += localDevices.replicasOutOfSync(device.id(), state);
+        }
         Space space = device.device().map(ChunkDevice::space).orElse(null);
         String failure =
                 device.failure()
@@ -171,7 +176,7 @@ public record ClusterOperations(
                 device.device().map(ChunkDevice::formerBytes).orElse(null),
                 space == null ? null : space.sizeBytes(),
                 (int) replicas,
-                node != null && node.isDraining(device.id()),
+                isDraining,
                 CodingViews.anyPool(state, coding -> coding.holders().containsKey(device.id())),
                 LayoutViews.classOf(node, device.id()),
                 (failure == null

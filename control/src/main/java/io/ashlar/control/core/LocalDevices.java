@@ -3,6 +3,7 @@ package io.ashlar.control.core;
 import io.ashlar.api.Schemas;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.DeviceId;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.replication.EncodedSpace;
 import java.util.List;
 import java.util.SortedMap;
@@ -13,6 +14,9 @@ public interface LocalDevices {
 
     /** The working devices as the groups see them, each with its own chunks after a split. */
     List<ChunkDevice> replicaDevices();
+
+    /** The replicas on a device that are out of sync and stay: to catch up, or as kept ones. */
+    int replicasOutOfSync(DeviceId device, ControlState state);
 
     /**
      * Replaces a failed device with an empty one, and returns the new id.

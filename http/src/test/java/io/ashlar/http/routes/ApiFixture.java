@@ -45,6 +45,7 @@ import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.planning.Links;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.ChunkChanges;
 import io.ashlar.replication.ChunkPage;
@@ -319,6 +320,11 @@ public class ApiFixture {
         @Override
         public List<ChunkDevice> replicaDevices() {
             return List.of();
+        }
+
+        @Override
+        public int replicasOutOfSync(DeviceId device, ControlState state) {
+            return 0;
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.control.core.Growth;
 import io.ashlar.control.core.LocalDevice;
 import io.ashlar.control.core.LocalDevices;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.node.devices.DeviceSet;
 import io.ashlar.node.devices.UsageRecorder;
 import io.ashlar.node.metrics.Metrics;
@@ -33,6 +34,11 @@ record NodeDevices(
     @Override
     public List<ChunkDevice> replicaDevices() {
         return groups.devices();
+    }
+
+    @Override
+    public int replicasOutOfSync(DeviceId device, ControlState state) {
+        return groups.replicasOutOfSync(device, state);
     }
 
     @Override

@@ -79,6 +79,11 @@ public final class LocalDevices {
                 .anyMatch(each -> each.failure().isEmpty() && each.isDeleting());
     }
 
+    /** Whether a device may have data of a group. */
+    public boolean mayHave(DeviceId device, PgId pg) {
+        return placement.holders(pg).stream().anyMatch(holder -> holder.id().equals(device));
+    }
+
     /** The free space of the fullest local device; 0 if one accepts no writes. */
     public int freePercent() {
         int least = 100;

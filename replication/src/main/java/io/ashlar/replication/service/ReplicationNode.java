@@ -79,6 +79,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -278,6 +279,23 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
     /** The device that holds the local replica of a group, if there is one. */
     public Optional<ChunkDevice> deviceOf(PgId pg) {
         return groups.group(pg).map(PlacementGroup::device);
+    }
+
+    /** The replicas on a device that are out of sync and stay: to catch up, or as kept ones. */
+    public int replicasOutOfSync(DeviceId device, ControlState state) {
+        NodeId self = environment.self().node();
+        Set<PgId> kept =
+                groups().stream()
+                        .filter(status -> status.role() == GroupStatus.Role.KEPT)
+                        .map(GroupStatus::pg)
+                        .collect(Collectors.toSet());
+        return (int)
+                state.placementGroups().values().stream()
+                        .filter(group -> !group.members().containsKey(self))
+                        .filter(group ->
+                                group.targets().contains(self) || kept.contains(group.id()))
+                        .filter(group -> devices.mayHave(device, group.id()))
+                        .count();
     }
 
     /** The working devices as the groups see them, each with its own chunks after a split. */

@@ -1,6 +1,7 @@
 package io.ashlar.systemtests.healing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.Goal;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +57,7 @@ final class DeviceBalanceIT {
                     load.start(host);
                     drainADisk();
                     load.stop(TIMEOUT);
+                    drainADiskThatIsOutOfSync(() -> load.fill(host));
                     returnADisk();
                     load.verifyAll(host);
                     assertThat(host.log().violations()).isEmpty();
@@ -123,6 +126,29 @@ final class DeviceBalanceIT {
                 "the disk gets replicas again",
                 TIMEOUT,
                 () -> cluster.device(2, 0).path("replicas").asInt() > 0);
+    }
+
+    private void drainADiskThatIsOutOfSync(ThrowingCallable write) throws Exception {
+        String id = cluster.device(2, 0).path("id").asString();
+        cluster.stopNode(2);
+        assertThatCode(write).doesNotThrowAnyException();
+        cluster.ashlar(1, "device", "drain", "2", id).orThrow();
+        cluster.startNode(2);
+        Waiting.until(
+                "the disk is drained",
+                TIMEOUT,
+                () -> cluster.device(2, 0).path("replicas").asInt(1) == 0);
+        Waiting.until(
+                "the node is in sync",
+                TIMEOUT,
+                () -> {
+                    boolean isInSync = isInSync(2);
+                    assertThat(cluster.device(2, 0).path("replicas").asInt(0))
+                            .as("replicas on the drained disk")
+                            .isZero();
+                    return isInSync;
+                });
+        cluster.ashlar(1, "device", "uncordon", "2", id).orThrow();
     }
 
     private void returnADisk() throws Exception {
