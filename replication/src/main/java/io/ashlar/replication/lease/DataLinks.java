@@ -255,6 +255,9 @@ public final class DataLinks {
                 silent.isEmpty()
                         ? Verdict.INTACT
                         : decide(new DataQuorum(servers, holders(servers), silent, sides.get()));
+        if (!former.broken.containsAll(verdict.broken)) {
+            LOG.info("heartbeats arrive, but no data, on the links {}", verdict.broken);
+        }
         if (verdict.isCutOff && !former.isCutOff) {
             LOG.warn(
                     "{} exchanges heartbeats with its peers but data with too few, and gives up its roles; check the MTU and the data port. Silent: {}",
