@@ -1,9 +1,11 @@
 package io.ashlar.replication.transport;
 
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -13,6 +15,8 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -24,6 +28,12 @@ final class EventLoops {
 
     /** Longest wait for a loop's last tasks at shutdown. */
     private static final int SHUTDOWN_SECONDS_MAX = 5;
+
+    /**
+     * How long a loop runs tasks before it polls its sockets and timers again. With Netty's default
+     * of a second, the links of a busy loop would appear broken.
+     */
+    private static final long TASKS_MILLIS_MAX = 10;
 
     private EventLoops() {}
 
@@ -39,7 +49,19 @@ final class EventLoops {
                     thread.setDaemon(true);
                     return thread;
                 },
-                io);
+                io) {
+            @Override
+            protected IoEventLoop newChild(
+                    Executor executor, IoHandlerFactory handlers, Object... arguments) {
+                return new SingleThreadIoEventLoop(
+                        this,
+                        executor,
+                        handlers,
+                        Integer.MAX_VALUE,
+                        RejectedExecutionHandlers.reject(),
+                        TASKS_MILLIS_MAX);
+            }
+        };
     }
 
     static Class<? extends SocketChannel> socketType() {

@@ -4,6 +4,7 @@ import static io.ashlar.replication.transport.TestCluster.await;
 import static io.ashlar.replication.transport.TestCluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.Shard;
 import io.ashlar.replication.PeerTransport;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PeerTransport.Reception;
@@ -12,6 +13,9 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** What the data lane's probes show to their receiver. */
@@ -92,6 +96,46 @@ final class DataProbeTest {
                                 && reception(one).silentNanos() < SILENT_NANOS);
             }
         }
+    }
+
+    /** Such a loop sends its own probes in time, so nothing would excuse the silence. */
+    @Test
+    void aLoopThatNeverRunsOutOfTasksStillReadsItsSockets() throws IOException {
+        try (TestCluster cluster = new TestCluster()) {
+            var one = cluster.start(1, 1);
+            try (RawPeer peer = connect(one, 1)) {
+                probe(peer, one);
+                List<AtomicInteger> counts =
+                        cluster.dataLoops().stream().map(_ -> new AtomicInteger()).toList();
+                for (int loop = 0; loop < counts.size(); loop++) {
+                    keepBusy(
+                            cluster.dataLoops().get(loop),
+                            counts.get(loop),
+                            () -> one.data.numbers().contains(1L));
+                }
+                await(() -> counts.stream().allMatch(count -> count.get() > 0));
+                peer.send(1);
+                counts.forEach(count -> count.set(0));
+                await(() -> one.data.numbers().contains(1L));
+
+                assertThat(counts.stream().mapToInt(AtomicInteger::get).min().orElseThrow())
+                        .as("tasks of a millisecond before the frame was read")
+                        .isLessThan(200);
+            }
+        }
+    }
+
+    private static void keepBusy(Shard shard, AtomicInteger count, BooleanSupplier isDone) {
+        shard.execute(() -> {
+            long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(1);
+            while (System.nanoTime() - end < 0) {
+                LockSupport.parkNanos(end - System.nanoTime());
+            }
+            if (!isDone.getAsBoolean()) {
+                count.incrementAndGet();
+                keepBusy(shard, count, isDone);
+            }
+        });
     }
 
     private static RawPeer connect(TestCluster.Peer to, long stream) throws IOException {
