@@ -15,6 +15,7 @@ import io.ashlar.control.core.LocalKeys;
 import io.ashlar.control.core.LocalRaft;
 import io.ashlar.control.core.LocalStatus;
 import io.ashlar.metadata.planning.Links;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.replication.EncodedSpace;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.service.ReplicationNode;
@@ -104,6 +105,11 @@ record SimLocalNode(
     @Override
     public List<LinkStatus> dataLinks() {
         return List.of();
+    }
+
+    @Override
+    public int replicasOutOfSync(DeviceId device, ControlState state) {
+        return groups.replicasOutOfSync(device, state);
     }
 
     @Override
