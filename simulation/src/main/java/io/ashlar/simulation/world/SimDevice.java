@@ -178,7 +178,10 @@ public final class SimDevice implements ChunkDevice {
         boolean appends = batch.ops.stream().anyMatch(StoreOp.Append.class::isInstance);
         boolean hasGap =
                 withGap.contains(batch.pg()) && !disk.has(SimDisk.Flaw.TAKES_WHAT_FOLLOWS_A_GAP);
-        if ((appends && hasGap) || (disk.isFull() && grows(batch)) || exceedsLimit(batch)) {
+        if ((appends && hasGap)
+                || disk.isJournalFull()
+                || (disk.isFull() && grows(batch))
+                || exceedsLimit(batch)) {
             if (appends) {
                 withGap.add(batch.pg());
             }

@@ -106,6 +106,7 @@ public final class SimDisk {
     private long readBytesPeak;
     private boolean full;
     private boolean nearlyFull;
+    private boolean isJournalFull;
     private long limitBlocks = UNLIMITED;
     private long weightBytes = UNLIMITED * Sizes.BLOCK_BYTES;
     private long hadHeadroomNanos;
@@ -290,6 +291,15 @@ public final class SimDisk {
         if (isNearlyFull()) {
             world.spaceIsShort();
         }
+    }
+
+    /** Sets whether the disk rejects every write, although it reports free space. */
+    public void setJournalFull(boolean isFull) {
+        isJournalFull = isFull;
+    }
+
+    boolean isJournalFull() {
+        return isJournalFull;
     }
 
     /** Hosts' writes are refused once it stores this many blocks. */

@@ -38,6 +38,8 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The secondary or learner role in a group: appends the entries of one primary's term in order,
@@ -51,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Every state returns to "not following" with a newer term, a resignation or a change of device,
- * and learning also with a failed copy.
+ * and learning also with a failed write.
  *
  * <p>Invariants:
  *
@@ -64,6 +66,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class Follower {
+    private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
+
     private static final long SPACE_RETRY_NANOS_MIN = 60_000_000_000L;
     private static final long SPACE_RETRY_NANOS_MAX = 15 * SPACE_RETRY_NANOS_MIN;
 
@@ -160,6 +164,10 @@ public final class Follower {
     }
 
     private void abortForSpace(FollowedTerm term) {
+        LOG.info(
+                "{}: catch-up stopped, because device {} has only its headroom left",
+                pg,
+                replica.device().id());
         lackedSpace = true;
         spaceRetryNanos =
                 Math.clamp(2 * spaceRetryNanos, SPACE_RETRY_NANOS_MIN, SPACE_RETRY_NANOS_MAX);
@@ -335,7 +343,9 @@ public final class Follower {
         boolean waits = environment.rules().has(Rule.LIST_STORED);
         Consumer<Boolean> onStored =
                 stored -> {
-                    if (waits && start.full() && stored) {
+                    if (!stored) {
+                        abortCatchUp(term);
+                    } else if (waits && start.full()) {
                         sendInventory(term, Optional.empty());
                     }
                 };
@@ -464,6 +474,10 @@ public final class Follower {
         }
         if (term.hasSkipped) {
             abortForSpace(term);
+            return;
+        }
+        if (replica.failure() != null) {
+            abortCatchUp(term); // it stays marked as a learner, and so may leave a full device
             return;
         }
         spaceRetryNanos = 0;
