@@ -125,13 +125,28 @@ public final class DevicePlacement {
      */
     public synchronized Optional<ChunkDevice> choose(
             PgId pg, @Nullable Member member, ControlState state) {
-        List<ChunkDevice> working =
-                devices.stream().filter(device -> device.failure().isEmpty()).toList();
+        List<ChunkDevice> working = working();
         return working.stream()
                 .filter(device -> member != null && member.device().equals(device.id()))
                 .findFirst()
                 .or(() -> working.stream().filter(holders(pg)::contains).findFirst())
                 .or(() -> leastLoaded(pg, working, state));
+    }
+
+    /** Offers a new replica to the devices, least loaded first, until one accepts it. */
+    Optional<ChunkDevice> offer(PgId pg, ControlState state, Predicate<ChunkDevice> accepts) {
+        List<ChunkDevice> left = new ArrayList<>(working());
+        while (true) {
+            Optional<ChunkDevice> best = leastLoaded(pg, left, state);
+            if (best.isEmpty() || accepts.test(best.get())) {
+                return best;
+            }
+            left.remove(best.get());
+        }
+    }
+
+    private List<ChunkDevice> working() {
+        return devices.stream().filter(device -> device.failure().isEmpty()).toList();
     }
 
     /** Whether a device has the class that a group's pool asks for, if any. */
@@ -186,7 +201,7 @@ public final class DevicePlacement {
      * Compares groups per byte instead of fill, because replicas that are still catching up have
      * not taken their space yet. That also spreads a rebuild over all devices.
      */
-    private Optional<ChunkDevice> leastLoaded(
+    private synchronized Optional<ChunkDevice> leastLoaded(
             PgId pg, List<ChunkDevice> working, ControlState state) {
         NodeRecord node = state.nodes().get(self);
         record Load(ChunkDevice device, boolean isDraining, boolean isFull, double groupsPerByte) {}

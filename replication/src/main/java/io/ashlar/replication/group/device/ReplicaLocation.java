@@ -109,10 +109,7 @@ public final class ReplicaLocation {
     public void placeAnew() {
         if (device.isQuiet()
                 && placement.holders(group.id()).stream().allMatch(ReplicaLocation::hasFailed)) {
-            placement
-                    .choose(group.id(), null, group.view())
-                    .filter(this::prepare)
-                    .ifPresent(device::switchTo);
+            placement.offer(group.id(), group.view(), this::prepare).ifPresent(device::switchTo);
         }
     }
 

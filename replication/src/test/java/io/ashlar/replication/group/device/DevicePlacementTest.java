@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Protects new replicas from a disk that is expected to fail. */
+/** New replicas avoid a disk that is expected to fail, or cannot take them now. */
 class DevicePlacementTest {
     private static final long GIB = 1L << 30;
 
@@ -25,14 +25,34 @@ class DevicePlacementTest {
                 Proxy.newProxyInstance(
                         ChunkDevice.class.getClassLoader(),
                         new Class<?>[] {ChunkDevice.class},
-                        (_, method, _) ->
+                        (self, method, arguments) ->
                                 switch (method.getName()) {
                                     case "id" -> id;
                                     case "space" -> space;
                                     case "hashCode" -> id.hashCode();
+                                    case "equals" ->
+                                            System.identityHashCode(self)
+                                                    == System.identityHashCode(arguments[0]);
                                     case "groups" -> Set.of();
                                     default -> Optional.empty();
                                 });
+    }
+
+    @Test
+    void aDeviceThatCannotTakeANewReplicaNowIsPassedOver() {
+        DeviceId deleting = new DeviceId(new UUID(0, 1));
+        DeviceId ready = new DeviceId(new UUID(0, 2));
+        var placement = new DevicePlacement(new NodeId(1), (_, _, _) -> true, _ -> false);
+        placement.add(device(deleting, 2 * GIB, true));
+        placement.add(device(ready, GIB, true));
+
+        Optional<ChunkDevice> chosen =
+                placement.offer(
+                        new PgId(1, 0),
+                        ControlState.initial(),
+                        device -> device.id().equals(ready));
+
+        assertThat(chosen.map(ChunkDevice::id)).contains(ready);
     }
 
     @Test
