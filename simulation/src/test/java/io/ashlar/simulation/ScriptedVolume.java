@@ -114,6 +114,10 @@ public final class ScriptedVolume {
 
     /** The replication layer of a running node. */
     public ReplicationNode groupsOf(NodeId node) {
+        return groupsOf(cluster, node);
+    }
+
+    public static ReplicationNode groupsOf(SimulatedCluster cluster, NodeId node) {
         return (ReplicationNode)
                 Objects.requireNonNull(cluster.simNode(node).life()).program().groups();
     }

@@ -12,6 +12,7 @@ import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.metadata.failover.TimerChoice;
 import io.ashlar.metadata.planning.Links;
@@ -281,21 +282,29 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
         return groups.group(pg).map(PlacementGroup::device);
     }
 
-    /** The replicas on a device that are out of sync and stay: to catch up, or as kept ones. */
+    /**
+     * The replicas on a device that are out of sync, and may still be needed. One whose deletion
+     * has begun does not count, since a hung device never completes that.
+     */
     public int replicasOutOfSync(DeviceId device, ControlState state) {
         NodeId self = environment.self().node();
-        Set<PgId> kept =
+        Set<PgId> emptied =
                 groups().stream()
-                        .filter(status -> status.role() == GroupStatus.Role.KEPT)
+                        .filter(status -> status.lastSequence() == 0)
                         .map(GroupStatus::pg)
                         .collect(Collectors.toSet());
         return (int)
                 state.placementGroups().values().stream()
                         .filter(group -> !group.members().containsKey(self))
-                        .filter(group ->
-                                group.targets().contains(self) || kept.contains(group.id()))
+                        .filter(group -> mayBeNeeded(group, state) || !emptied.contains(group.id()))
                         .filter(group -> devices.mayHave(device, group.id()))
                         .count();
+    }
+
+    private boolean mayBeNeeded(PgConfig group, ControlState state) {
+        Pool pool = state.pools().get(group.id().pool());
+        return group.targets().contains(environment.self().node())
+                || (pool != null && !group.isWhole(pool));
     }
 
     /** The working devices as the groups see them, each with its own chunks after a split. */

@@ -27,6 +27,7 @@ import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.simulation.Options;
 import io.ashlar.simulation.ReplicationProgram;
+import io.ashlar.simulation.ScriptedVolume;
 import io.ashlar.simulation.SimulatedCluster;
 import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.world.ControlFlaw;
@@ -132,6 +133,12 @@ final class FilledCluster {
 
     SimDisk disk(int node) {
         return cluster.disksOf(new NodeId(node)).getFirst();
+    }
+
+    /** On the node's first disk. */
+    int replicasOutOfSync(int node) {
+        return ScriptedVolume.groupsOf(cluster, new NodeId(node))
+                .replicasOutOfSync(disk(node).id(), cluster.newest());
     }
 
     List<SimDisk> disks() {

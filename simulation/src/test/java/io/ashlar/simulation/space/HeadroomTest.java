@@ -108,6 +108,24 @@ final class HeadroomTest {
     }
 
     @Test
+    void aStaleReplicaCountsUntilItsRebuildEnds() {
+        FilledCluster data = cluster(3, 1, 2, 1);
+        NodeId stale = new NodeId(2);
+        data.leave(data.disk(3), DATA_BLOCKS / 2);
+        data.cluster.kill(stale);
+        data.run(20);
+        data.cluster.planner().drain(stale);
+        data.cluster.restart(stale);
+        data.run(10);
+        assertThat(groups(data)).noneMatch(group -> group.targets().contains(stale));
+        assertThat(data.replicasOutOfSync(2)).isOne();
+
+        data.disk(3).limitTo(SimDisk.UNLIMITED);
+        data.run(20);
+        assertThat(data.replicasOutOfSync(2)).isZero();
+    }
+
+    @Test
     void aRebuildGoesOnOnAnotherDiskOfItsNode() {
         for (int small = 0; small < 2; small++) {
             FilledCluster data = cluster(3, 2, 2, 1);
@@ -139,15 +157,37 @@ final class HeadroomTest {
         data.leave(data.disk(3), HEADROOM_BLOCKS / 2);
         data.cluster.kill(new NodeId(3));
         data.run(3);
-        // More entries than the log keeps, so that the replicas are compared.
-        for (int i = 0; i <= ReplicationSettings.DEFAULT.logEntriesMax() / CHUNKS; i++) {
-            data.overwrite(1, 2 + i % 100);
-        }
+        overwriteMoreThanTheLogKeeps(data);
 
         data.cluster.restart(new NodeId(3));
         data.run(30);
 
         assertThat(groups(data)).allMatch(group -> group.members().size() == 3);
+    }
+
+    @Test
+    void aCatchUpWhoseFirstWriteIsRefusedStartsAgain() {
+        FilledCluster data = cluster(3, 1, 3, 1);
+        data.cluster.kill(new NodeId(3));
+        data.run(3);
+        overwriteMoreThanTheLogKeeps(data);
+
+        data.disk(3).setJournalFull(true);
+        data.cluster.restart(new NodeId(3));
+        data.run(10);
+        assertThat(groups(data)).allMatch(group -> group.members().size() == 2);
+
+        data.disk(3).setJournalFull(false);
+        data.run(30);
+        assertThat(groups(data)).allMatch(group -> group.members().size() == 3);
+        data.verify();
+    }
+
+    /** A replica that has missed this is compared with the primary's. */
+    private static void overwriteMoreThanTheLogKeeps(FilledCluster data) {
+        for (int i = 0; i <= ReplicationSettings.DEFAULT.logEntriesMax() / CHUNKS; i++) {
+            data.overwrite(1, 2 + i % 100);
+        }
     }
 
     @Test
@@ -222,11 +262,7 @@ final class HeadroomTest {
         data.cluster.kill(new NodeId(3));
         data.run(3);
         data.snapshot();
-        for (int i = 0;
-                i <= ReplicationSettings.DEFAULT.logEntriesMax() / FilledCluster.CHUNKS;
-                i++) {
-            data.overwrite(1, 2 + i % 100);
-        }
+        overwriteMoreThanTheLogKeeps(data);
         data.cluster.restart(new NodeId(3));
         data.run(10);
 
