@@ -51,6 +51,7 @@ import io.ashlar.node.configuration.UcxSettings;
 import io.ashlar.node.datapath.DataPath;
 import io.ashlar.node.devices.DeviceBalancer;
 import io.ashlar.node.devices.DeviceSet;
+import io.ashlar.node.devices.DrainProgress;
 import io.ashlar.node.devices.UsageRecorder;
 import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.history.HistoryStore;
@@ -441,7 +442,11 @@ public final class NodeAssembly implements AutoCloseable {
         var balancer =
                 new DeviceBalancer(base.self, metadata::state, groups, disks::unfitForDrain, clock);
         run(balancer.task());
-        base.health.add(() -> checks.deviceDrains(balancer.blockedDrains()));
+        var drains =
+                new DrainProgress(
+                        configuration.node(), metadata::state, groups::replicasOutOfSync, clock);
+        run(drains.task());
+        base.health.add(() -> checks.deviceDrains(drains.blockedDrains(balancer.blockedDrains())));
         return disks;
     }
 
