@@ -35,12 +35,18 @@ final class DeviceBalanceIT {
     /** More than a full device still accepts from a catch-up. */
     private static final int MISSED_MIB = 90;
 
+    /**
+     * A node needs 638 MiB per disk to keep the headroom of both. With less, a rebuild would wait
+     * for space.
+     */
+    private static final String DISK_SIZE = "704MiB";
+
     private final DevCluster cluster =
             new DevCluster(
                     Path.of(System.getProperty("ashlar.home")),
                     Path.of(System.getProperty("ashlar.target"), "device-balance"),
                     Integer.getInteger("ashlar.portOffset", 0) + 200,
-                    List.of("--devices", "1", "--device-size", "640MiB", "--heap", "512m"),
+                    List.of("--devices", "1", "--device-size", DISK_SIZE, "--heap", "512m"),
                     Map.of());
 
     @Test
@@ -96,6 +102,7 @@ final class DeviceBalanceIT {
             for (int node = 1; node <= 3; node++) {
                 awaitEvenFill(node);
             }
+            System.out.println("node 3: " + cluster.api(3).node(3).path("devices"));
             assertThat(tryWrite(host, written++)).isTrue();
             int blocks = MIB / host.blockBytes();
             for (int i = 0; i < written; i++) {
