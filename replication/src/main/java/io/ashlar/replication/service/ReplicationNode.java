@@ -284,7 +284,7 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
 
     /**
      * The replicas on a device that are out of sync, and may still be needed. One whose deletion
-     * has begun does not count, since a hung device never completes that.
+     * has begun does not count while its group is whole, since a hung device never completes that.
      */
     public int replicasOutOfSync(DeviceId device, ControlState state) {
         NodeId self = environment.self().node();

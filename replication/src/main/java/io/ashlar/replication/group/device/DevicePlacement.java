@@ -133,7 +133,7 @@ public final class DevicePlacement {
                 .or(() -> leastLoaded(pg, working, state));
     }
 
-    /** Offers a new replica to the devices, least loaded first, until one accepts it. */
+    /** Offers a new replica to the least loaded device, and then to the other suitable ones. */
     Optional<ChunkDevice> offer(PgId pg, ControlState state, Predicate<ChunkDevice> accepts) {
         List<ChunkDevice> left = new ArrayList<>(working());
         while (true) {
@@ -142,7 +142,16 @@ public final class DevicePlacement {
                 return best;
             }
             left.remove(best.get());
+            left.removeIf(device -> !isSuitable(pg, device, state));
         }
+    }
+
+    private boolean isSuitable(PgId pg, ChunkDevice device, ControlState state) {
+        NodeRecord node = state.nodes().get(self);
+        return isOfClass(pg, device, state)
+                && device.space().hasHeadroom()
+                && !isSlow.test(device.id())
+                && (node == null || !node.isDraining(device.id()));
     }
 
     private List<ChunkDevice> working() {

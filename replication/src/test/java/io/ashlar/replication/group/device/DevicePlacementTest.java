@@ -56,6 +56,24 @@ class DevicePlacementTest {
     }
 
     @Test
+    void aSlowOrFullDeviceIsNoSubstitute() {
+        DeviceId deleting = new DeviceId(new UUID(0, 1));
+        DeviceId slow = new DeviceId(new UUID(0, 2));
+        var placement = new DevicePlacement(new NodeId(1), (_, _, _) -> true, slow::equals);
+        placement.add(device(deleting, GIB, true));
+        placement.add(device(slow, GIB, true));
+        placement.add(device(new DeviceId(new UUID(0, 3)), GIB, false));
+
+        Optional<ChunkDevice> chosen =
+                placement.offer(
+                        new PgId(1, 0),
+                        ControlState.initial(),
+                        device -> !device.id().equals(deleting));
+
+        assertThat(chosen.map(ChunkDevice::id)).isEmpty();
+    }
+
+    @Test
     void aFailingDeviceIsChosenOnlyIfTheOthersAreFull() {
         DeviceId failing = new DeviceId(new UUID(0, 1));
         DeviceId healthy = new DeviceId(new UUID(0, 2));
