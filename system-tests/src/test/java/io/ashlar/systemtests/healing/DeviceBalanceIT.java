@@ -102,7 +102,6 @@ final class DeviceBalanceIT {
             for (int node = 1; node <= 3; node++) {
                 awaitEvenFill(node);
             }
-            System.out.println("node 3: " + cluster.api(3).node(3).path("devices"));
             assertThat(tryWrite(host, written++)).isTrue();
             int blocks = MIB / host.blockBytes();
             for (int i = 0; i < written; i++) {
