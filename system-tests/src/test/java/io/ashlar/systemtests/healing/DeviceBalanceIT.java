@@ -35,10 +35,7 @@ final class DeviceBalanceIT {
     /** More than a full device still accepts from a catch-up. */
     private static final int MISSED_MIB = 90;
 
-    /**
-     * A node needs 638 MiB per disk to keep the headroom of both. With less, a rebuild would wait
-     * for space.
-     */
+    /** With 640 MiB, both disks of node 3 reach their headroom, and a rebuild may wait. */
     private static final String DISK_SIZE = "704MiB";
 
     private final DevCluster cluster =
