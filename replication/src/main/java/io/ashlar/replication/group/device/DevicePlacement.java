@@ -151,6 +151,7 @@ public final class DevicePlacement {
         return isOfClass(pg, device, state)
                 && device.space().hasHeadroom()
                 && !isSlow.test(device.id())
+                && !isFailing.test(device.id())
                 && (node == null || !node.isDraining(device.id()));
     }
 

@@ -56,13 +56,16 @@ class DevicePlacementTest {
     }
 
     @Test
-    void aSlowOrFullDeviceIsNoSubstitute() {
+    void aSlowFullOrFailingDeviceIsNoSubstitute() {
         DeviceId deleting = new DeviceId(new UUID(0, 1));
         DeviceId slow = new DeviceId(new UUID(0, 2));
         var placement = new DevicePlacement(new NodeId(1), (_, _, _) -> true, slow::equals);
         placement.add(device(deleting, GIB, true));
         placement.add(device(slow, GIB, true));
         placement.add(device(new DeviceId(new UUID(0, 3)), GIB, false));
+        DeviceId failing = new DeviceId(new UUID(0, 4));
+        placement.add(device(failing, GIB, true));
+        placement.avoid(failing::equals);
 
         Optional<ChunkDevice> chosen =
                 placement.offer(
