@@ -41,8 +41,8 @@ public interface ChunkDevice extends AutoCloseable {
 
     /**
      * Applies the ops atomically, and calls {@code done} once they are durable. All ops must belong
-     * to one placement group. After a log entry is rejected for lack of space, later ones are too
-     * until the group is reloaded or dropped, so that the log has no gap.
+     * to one placement group. After a batch is rejected for lack of space, those that {@linkplain
+     * RefusedWrites depend on it} are too, until the group is reloaded or dropped.
      */
     void write(List<StoreOp> ops, Executor executor, Consumer<WriteResult> done);
 

@@ -76,6 +76,30 @@ class SpaceTest {
         }
     }
 
+    /** The state marks a replica as incomplete, so no data may be stored without it. */
+    @Test
+    void refusesDataThatFollowsARefusedState() {
+        DeviceConfig config = small(directory).withCapacityBytes(CAPACITY);
+        RocksChunkDevice.format(config, RandomSource.system());
+        try (TestDevice device = new TestDevice(config)) {
+            var state = new StoreOp.PutState(PG, Payload.of(new byte[100]));
+            var quarter = new StoreOp.Copy(PG, range(0, 4000), blocks(4000, 1));
+            var copy = new StoreOp.Copy(PG, range(0, 1), blocks(1, 2));
+            StoreOp entry = append(1, range(0, 1), blocks(1, 3));
+            StoreOp[] tooLarge = {state, quarter, quarter, quarter, quarter};
+
+            assertThat(device.write(tooLarge)).isEqualTo(WriteResult.OUT_OF_SPACE);
+            assertThat(device.write(copy)).isEqualTo(WriteResult.OUT_OF_SPACE);
+            assertThat(device.write(entry)).isEqualTo(WriteResult.OUT_OF_SPACE);
+            assertThat(device.device.load(PG).log()).isEmpty();
+            assertThat(device.write(entry)).as("after a reload").isEqualTo(WriteResult.DURABLE);
+
+            assertThat(device.write(tooLarge)).isEqualTo(WriteResult.OUT_OF_SPACE);
+            assertThat(device.write(state)).isEqualTo(WriteResult.DURABLE);
+            assertThat(device.write(copy)).as("after another state").isEqualTo(WriteResult.DURABLE);
+        }
+    }
+
     /** Encoded data is freed by rewriting its maps, and a refused entry stops its group. */
     @Test
     void rewritesStripeMapsWhenEntriesHaveTakenAllOtherPages() {

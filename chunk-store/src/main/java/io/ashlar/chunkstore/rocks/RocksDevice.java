@@ -11,6 +11,7 @@ import io.ashlar.chunkstore.Inspection;
 import io.ashlar.chunkstore.NoSpace;
 import io.ashlar.chunkstore.QueueActivity;
 import io.ashlar.chunkstore.ReadResult;
+import io.ashlar.chunkstore.RefusedWrites;
 import io.ashlar.chunkstore.Space;
 import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.chunkstore.WriteResult;
@@ -82,7 +83,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -127,10 +127,7 @@ public final class RocksDevice implements ChunkDevice {
     private final LayerReader layerReader;
     private final SpaceGauge gauge;
     private final Failure failure;
-
-    /** Groups of which a log entry was rejected, and which have not been reloaded since. */
-    private final Set<PgId> withGap = ConcurrentHashMap.newKeySet();
-
+    private final RefusedWrites refused = new RefusedWrites();
     private final WriteSampler sampler = new WriteSampler();
     private final DeviceQueue queue;
     private final DroppedGroups dropped;
@@ -219,7 +216,7 @@ public final class RocksDevice implements ChunkDevice {
                         queue.writeProgress(),
                         failure);
         DeviceFormat format = new DeviceFormat(config, identity, active, payloads);
-        var admission = new WriteAdmission(payloads, gauge, checkpoints, compressedPools, withGap);
+        var admission = new WriteAdmission(payloads, gauge, checkpoints, compressedPools, refused);
         this.writeThread =
                 startWriter(index, packed, gate, layerBitmaps, format, admission, isReadsFirst);
         this.former = identity.mayHaveFormerBlocks() ? migration(config, packed, format) : null;
@@ -529,7 +526,7 @@ public final class RocksDevice implements ChunkDevice {
 
     @Override
     public GroupContents load(PgId pg) {
-        withGap.remove(pg);
+        refused.forget(pg);
         return blocking(() -> {
             GroupContents contents = logs.load(pg);
             if (!payloads.isAllFsynced()) {

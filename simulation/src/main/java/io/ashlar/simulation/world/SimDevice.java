@@ -6,6 +6,7 @@ import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.GroupContents;
 import io.ashlar.chunkstore.Inspection;
 import io.ashlar.chunkstore.ReadResult;
+import io.ashlar.chunkstore.RefusedWrites;
 import io.ashlar.chunkstore.Space;
 import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.chunkstore.WriteResult;
@@ -24,7 +25,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,9 +55,7 @@ public final class SimDevice implements ChunkDevice {
     private final Map<PgId, ArrayDeque<Batch>> waiting = new HashMap<>();
     private final WriteSampler sampler = new WriteSampler();
     private final List<Decided> decided = new ArrayList<>();
-
-    /** Groups with a rejected log entry; their later entries are rejected too. */
-    private final Set<PgId> withGap = new HashSet<>();
+    private final RefusedWrites refused = new RefusedWrites();
 
     /** The blocks of copies that are not applied yet, which count as used. */
     private long queuedBlocks;
@@ -100,7 +98,7 @@ public final class SimDevice implements ChunkDevice {
         if (failure != null) {
             throw new DeviceException(failure);
         }
-        withGap.remove(pg);
+        refused.forget(pg);
         return disk.cached(pg).contents();
     }
 
@@ -175,21 +173,14 @@ public final class SimDevice implements ChunkDevice {
     }
 
     private boolean isRefused(Batch batch) {
-        boolean appends = batch.ops.stream().anyMatch(StoreOp.Append.class::isInstance);
-        boolean hasGap =
-                withGap.contains(batch.pg()) && !disk.has(SimDisk.Flaw.TAKES_WHAT_FOLLOWS_A_GAP);
-        if ((appends && hasGap)
-                || disk.isJournalFull()
+        if ((refused.blocks(batch.ops) && !disk.has(SimDisk.Flaw.TAKES_WHAT_FOLLOWS_A_GAP))
+                || disk.lacksJournalSpace()
                 || (disk.isFull() && grows(batch))
                 || exceedsLimit(batch)) {
-            if (appends) {
-                withGap.add(batch.pg());
-            }
+            refused.onRefused(batch.ops);
             return true;
         }
-        if (batch.ops.stream().anyMatch(StoreOp.DropGroup.class::isInstance)) {
-            withGap.remove(batch.pg());
-        }
+        refused.onAccepted(batch.ops);
         return false;
     }
 

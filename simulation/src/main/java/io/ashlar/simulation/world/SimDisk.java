@@ -107,6 +107,7 @@ public final class SimDisk {
     private boolean full;
     private boolean nearlyFull;
     private boolean isJournalFull;
+    private boolean refusesNextWrite;
     private long limitBlocks = UNLIMITED;
     private long weightBytes = UNLIMITED * Sizes.BLOCK_BYTES;
     private long hadHeadroomNanos;
@@ -298,8 +299,16 @@ public final class SimDisk {
         isJournalFull = isFull;
     }
 
-    boolean isJournalFull() {
-        return isJournalFull;
+    /** The journal is full only for the next write. */
+    public void refuseNextWrite() {
+        refusesNextWrite = true;
+    }
+
+    /** Called once for each write. */
+    boolean lacksJournalSpace() {
+        boolean lacks = isJournalFull || refusesNextWrite;
+        refusesNextWrite = false;
+        return lacks;
     }
 
     /** Hosts' writes are refused once it stores this many blocks. */

@@ -176,19 +176,28 @@ final class FilledCluster {
         }
     }
 
-    PgReply write(int chunk, int blocks, int value) {
+    /** Keeps one write of a chunk's first block in flight, which does not change its contents. */
+    void keepWriting(int chunk) {
+        CloneWorkload.Tools tools = cluster.tools();
+        PgRequest request = writeRequest(chunk, 1, contents[chunk * CHUNK_BLOCKS]);
+        tools.groups().submit(request, tools.shard(), _ -> keepWriting(chunk));
+    }
+
+    private PgRequest writeRequest(int chunk, int blocks, int value) {
         byte[] bytes = new byte[blocks * Sizes.BLOCK_BYTES];
         Arrays.fill(bytes, (byte) value);
         Payload data = Payload.of(bytes);
-        PgReply reply =
-                ask(
-                        new PgRequest.Write(
-                                groupOf(chunk),
-                                record().accessEpoch(),
-                                record().chunk(chunk),
-                                0,
-                                data,
-                                Blocks.checksummed(data).checksums()));
+        return new PgRequest.Write(
+                groupOf(chunk),
+                record().accessEpoch(),
+                record().chunk(chunk),
+                0,
+                data,
+                Blocks.checksummed(data).checksums());
+    }
+
+    PgReply write(int chunk, int blocks, int value) {
+        PgReply reply = ask(writeRequest(chunk, blocks, value));
         if (reply instanceof PgReply.Done) {
             Arrays.fill(
                     contents, chunk * CHUNK_BLOCKS, chunk * CHUNK_BLOCKS + blocks, (byte) value);

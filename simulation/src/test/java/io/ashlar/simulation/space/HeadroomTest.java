@@ -18,6 +18,7 @@ import io.ashlar.simulation.promises.Contents;
 import io.ashlar.simulation.world.SimDisk;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -181,6 +182,26 @@ final class HeadroomTest {
         data.run(30);
         assertThat(groups(data)).allMatch(group -> group.members().size() == 3);
         data.verify();
+    }
+
+    @Test
+    void aNewReplicaWhoseFirstWriteIsRefusedUnderLoadGetsAllData() {
+        for (int writers = 2; writers <= 8; writers += 2) {
+            FilledCluster data = cluster(3, 1, 2, 1);
+            data.disk(3).refuseNextWrite();
+            data.cluster.kill(new NodeId(2));
+            data.run(3);
+            IntStream.range(0, writers).forEach(data::keepWriting);
+
+            data.cluster
+                    .world()
+                    .runUntil(
+                            () -> groups(data).stream().allMatch(g -> g.isWhole(data.pool())),
+                            60_000_000_000L);
+
+            assertThat(groups(data)).allMatch(group -> group.members().containsKey(new NodeId(3)));
+            assertThat(data.disk(3).availableBlocks()).isEqualTo(data.disk(1).availableBlocks());
+        }
     }
 
     /** A replica that has missed this is compared with the primary's. */

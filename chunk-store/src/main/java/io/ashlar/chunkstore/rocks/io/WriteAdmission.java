@@ -1,11 +1,11 @@
 package io.ashlar.chunkstore.rocks.io;
 
+import io.ashlar.chunkstore.RefusedWrites;
 import io.ashlar.chunkstore.journal.PayloadStore;
 import io.ashlar.chunkstore.rocks.index.Checkpoints;
 import io.ashlar.chunkstore.rocks.space.SpaceGauge;
 import io.ashlar.common.PgId;
 import java.io.IOException;
-import java.util.Set;
 import java.util.function.IntPredicate;
 import org.rocksdb.RocksDBException;
 
@@ -22,16 +22,13 @@ import org.rocksdb.RocksDBException;
  *   <li>The last pages are for stripe maps, since encoded data is freed by rewriting those.
  *   <li>Copies must also leave the reserve and the spare pages untouched.
  * </ul>
- *
- * @param withGap groups of which a log entry was rejected. Later ones are too, so that no log has a
- *     gap
  */
 public record WriteAdmission(
         PayloadStore payloads,
         SpaceGauge gauge,
         Checkpoints checkpoints,
         IntPredicate compressedPools,
-        Set<PgId> withGap) {
+        RefusedWrites refused) {
     enum Decision {
         ACCEPT,
         ACCEPT_COMPRESSED,
@@ -60,7 +57,8 @@ public record WriteAdmission(
     Decision decide(PendingWrite write, boolean isFirst, int commitBytes)
             throws RocksDBException, IOException {
         PgId pg = write.group();
-        if (write.appends() && withGap.contains(pg)) {
+        if (refused.blocks(write.ops())) {
+            refused.onRefused(write.ops());
             return Decision.REFUSE;
         }
         boolean isCompressed =
@@ -77,14 +75,10 @@ public record WriteAdmission(
         }
         if (!checkpoints.awaitJournalSpace(journalBytes)
                 || !(write.frees() || hasPagesFor(write))) {
-            if (pg != null && write.appends()) {
-                withGap.add(pg);
-            }
+            refused.onRefused(write.ops());
             return Decision.REFUSE;
         }
-        if (write.drops()) {
-            withGap.remove(pg);
-        }
+        refused.onAccepted(write.ops());
         gauge.onAccepted(write.bytes(), isCompressed);
         return isCompressed ? Decision.ACCEPT_COMPRESSED : Decision.ACCEPT;
     }

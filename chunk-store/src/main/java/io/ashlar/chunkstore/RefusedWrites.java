@@ -1,0 +1,59 @@
+package io.ashlar.chunkstore;
+
+import io.ashlar.common.PgId;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Tracks the writes that a device has refused for lack of space, so that it also refuses the queued
+ * writes that depend on them (docs/protocol.md, "No gaps"). Thread-safe.
+ */
+public final class RefusedWrites {
+    /** Groups with a refused log entry. A later entry would leave a gap in the log. */
+    private final Set<PgId> withGap = ConcurrentHashMap.newKeySet();
+
+    /** Groups with a refused state. It may mark the replica as incomplete. */
+    private final Set<PgId> withoutState = ConcurrentHashMap.newKeySet();
+
+    /** Whether a batch depends on an earlier one that was refused. */
+    public boolean blocks(List<StoreOp> ops) {
+        for (StoreOp op : ops) {
+            boolean isEntry = op instanceof StoreOp.Append;
+            boolean changesBlocks =
+                    isEntry || op instanceof StoreOp.Copy || op instanceof StoreOp.Lose;
+            if ((isEntry && withGap.contains(op.pg()))
+                    || (changesBlocks && withoutState.contains(op.pg()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Call for every refused batch, also for one that {@link #blocks} has refused. */
+    public void onRefused(List<StoreOp> ops) {
+        for (StoreOp op : ops) {
+            if (op instanceof StoreOp.Append) {
+                withGap.add(op.pg());
+            } else if (op instanceof StoreOp.PutState) {
+                withoutState.add(op.pg());
+            }
+        }
+    }
+
+    public void onAccepted(List<StoreOp> ops) {
+        for (StoreOp op : ops) {
+            if (op instanceof StoreOp.DropGroup) {
+                forget(op.pg());
+            } else if (op instanceof StoreOp.PutState) {
+                withoutState.remove(op.pg());
+            }
+        }
+    }
+
+    /** Call when a group is reloaded, since its user then knows what is stored. */
+    public void forget(PgId pg) {
+        withGap.remove(pg);
+        withoutState.remove(pg);
+    }
+}
