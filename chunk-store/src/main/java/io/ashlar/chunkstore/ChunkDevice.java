@@ -42,7 +42,7 @@ public interface ChunkDevice extends AutoCloseable {
     /**
      * Applies the ops atomically, and calls {@code done} once they are durable. All ops must belong
      * to one placement group. After a batch is rejected for lack of space, those that {@linkplain
-     * RefusedWrites depend on it} are too, until the group is reloaded or dropped.
+     * RefusedBatches depend on it} are too, until the group is reloaded or dropped.
      */
     void write(List<StoreOp> ops, Executor executor, Consumer<WriteResult> done);
 

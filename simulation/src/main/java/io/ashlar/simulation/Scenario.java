@@ -211,6 +211,25 @@ public enum Scenario {
                                     FaultKind.KILL,
                                     FaultKind.RESTART_AT_ONCE),
             Scenario::shortLogs),
+    /** The same with a full journal, which also rejects marks, logs and commit points. */
+    REFUSED_LEARNERS(drawn ->
+            hectic(drawn.on(4, 3, 1, 1))
+                    .with(slowDisks())
+                    .withFaults(
+                            600 * SimWorld.MILLI,
+                            3 * SimWorld.SECOND,
+                            FaultKind.REFUSE_WRITES,
+                            FaultKind.MOVE_TARGETS,
+                            FaultKind.PREFER_ANOTHER,
+                            FaultKind.RESTART_AT_ONCE)),
+    /** A full journal during moves between disks, splits and deletions. */
+    REFUSED_MOVES(drawn ->
+            splitting(
+                    movedReplicas(
+                            drawn,
+                            FaultKind.REFUSE_WRITES,
+                            FaultKind.KILL,
+                            FaultKind.MOVE_TARGETS))),
     /** Blocks that do not match their checksums, under writes to the same places. */
     BIT_ROT(drawn -> hectic(drawn.on(3, 3, 1, 1), FaultKind.FLIP_BITS, FaultKind.STALL)),
     /** Bit rot with continuous scrubs and restarting members. */

@@ -11,7 +11,7 @@ import io.ashlar.chunkstore.Inspection;
 import io.ashlar.chunkstore.NoSpace;
 import io.ashlar.chunkstore.QueueActivity;
 import io.ashlar.chunkstore.ReadResult;
-import io.ashlar.chunkstore.RefusedWrites;
+import io.ashlar.chunkstore.RefusedBatches;
 import io.ashlar.chunkstore.Space;
 import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.chunkstore.WriteResult;
@@ -127,7 +127,7 @@ public final class RocksDevice implements ChunkDevice {
     private final LayerReader layerReader;
     private final SpaceGauge gauge;
     private final Failure failure;
-    private final RefusedWrites refused = new RefusedWrites();
+    private final RefusedBatches refused = new RefusedBatches();
     private final WriteSampler sampler = new WriteSampler();
     private final DeviceQueue queue;
     private final DroppedGroups dropped;

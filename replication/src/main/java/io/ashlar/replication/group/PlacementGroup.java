@@ -647,8 +647,9 @@ public final class PlacementGroup {
     }
 
     private void join(PgConfig current, long now) {
+        // The request describes the log in memory, and the device may still refuse a queued write.
         if (follower.isLearning(now)
-                || replica.isDropping()
+                || replica.hasWritesInFlight()
                 || now - joinedNanos < environment.settings().joinNanos()
                 || !recoverReplica()) {
             return;

@@ -5,6 +5,7 @@ import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.model.FailoverMode;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.simulation.world.SimControlLog;
+import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
@@ -210,6 +211,12 @@ public final class FaultInjector {
                 });
     }
 
+    private void refuseWrites(SimDisk disk) {
+        long waitNanos = random.chance(0.3) ? 3 * length() : 0;
+        disk.keepBusy(waitNanos);
+        disk.refuseWrites(random.pick(List.of(0.02, 0.1, 0.5)), waitNanos + length());
+    }
+
     private void changeTimers() {
         if (stopped) {
             return;
@@ -248,6 +255,7 @@ public final class FaultInjector {
             case FILL_DISK -> fillDisk(node);
             case CHANGE_TIMERS -> changeTimers();
             case FLICKER_ROOM -> flickerRoom(node, 40);
+            case REFUSE_WRITES -> refuseWrites(random.pick(target.disksOf(node)));
             case MOVE_REPLICAS -> target.nodes().forEach(target::moveReplicas);
             case HANG_DISK -> target.hangDisk(node, 3 * length());
             case SLOW_DISK -> slowDownDisk(node);

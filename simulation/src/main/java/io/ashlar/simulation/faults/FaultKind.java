@@ -123,6 +123,8 @@ public enum FaultKind {
     UPGRADE_NODE(Frequency.ON_REQUEST),
     /** One lane or Raft's port is blocked, or large messages are lost, at a node or on one link. */
     BREAK_LANE(Frequency.ON_REQUEST),
+    /** A disk's journal is full: it may wait for a checkpoint, and refuses writes of any kind. */
+    REFUSE_WRITES(Frequency.ON_REQUEST),
     /** The setting of the failover timers keeps changing, beside the other faults. */
     CHANGE_TIMERS(Frequency.ON_REQUEST);
 

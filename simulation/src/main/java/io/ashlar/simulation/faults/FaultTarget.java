@@ -5,6 +5,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.simulation.world.SimControlLog;
+import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimNetwork;
 import java.util.List;
 import java.util.Optional;
@@ -78,6 +79,8 @@ public interface FaultTarget {
     void hangDisk(NodeId node, long nanos);
 
     void fillDisk(NodeId node, boolean nearlyFull, boolean full);
+
+    List<SimDisk> disksOf(NodeId node);
 
     /**
      * Corrupts a block on a disk of the node; use one node only, so that not all replicas are hit.

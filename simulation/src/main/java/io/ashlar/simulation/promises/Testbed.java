@@ -27,8 +27,6 @@ public interface Testbed extends FaultTarget {
     /** Of a random node that is up; null if none is. */
     CloneWorkload.@Nullable Tools tools();
 
-    List<SimDisk> disksOf(NodeId node);
-
     /** The node's process, unless it is down or paused. */
     Optional<SimProcess> runningOn(NodeId node);
 

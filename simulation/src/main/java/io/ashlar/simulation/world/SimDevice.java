@@ -6,7 +6,7 @@ import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.GroupContents;
 import io.ashlar.chunkstore.Inspection;
 import io.ashlar.chunkstore.ReadResult;
-import io.ashlar.chunkstore.RefusedWrites;
+import io.ashlar.chunkstore.RefusedBatches;
 import io.ashlar.chunkstore.Space;
 import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.chunkstore.WriteResult;
@@ -55,7 +55,7 @@ public final class SimDevice implements ChunkDevice {
     private final Map<PgId, ArrayDeque<Batch>> waiting = new HashMap<>();
     private final WriteSampler sampler = new WriteSampler();
     private final List<Decided> decided = new ArrayList<>();
-    private final RefusedWrites refused = new RefusedWrites();
+    private final RefusedBatches refused = new RefusedBatches();
 
     /** The blocks of copies that are not applied yet, which count as used. */
     private long queuedBlocks;

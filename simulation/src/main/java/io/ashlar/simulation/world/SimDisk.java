@@ -106,7 +106,8 @@ public final class SimDisk {
     private long readBytesPeak;
     private boolean full;
     private boolean nearlyFull;
-    private boolean isJournalFull;
+    private double refusedShare;
+    private long refusesUntilNanos;
     private boolean refusesNextWrite;
     private long limitBlocks = UNLIMITED;
     private long weightBytes = UNLIMITED * Sizes.BLOCK_BYTES;
@@ -294,9 +295,11 @@ public final class SimDisk {
         }
     }
 
-    /** Sets whether the disk rejects every write, although it reports free space. */
-    public void setJournalFull(boolean isFull) {
-        isJournalFull = isFull;
+    /** Rejects a share of all writes for this long, although the disk reports free space. */
+    public void refuseWrites(double share, long nanos) {
+        world.trace("disk %s: refuses writes for %d ms", node, nanos / SimWorld.MILLI);
+        refusedShare = share;
+        refusesUntilNanos = world.nowNanos() + nanos;
     }
 
     /** The journal is full only for the next write. */
@@ -306,7 +309,9 @@ public final class SimDisk {
 
     /** Called once for each write. */
     boolean lacksJournalSpace() {
-        boolean lacks = isJournalFull || refusesNextWrite;
+        boolean lacks =
+                refusesNextWrite
+                        || (world.nowNanos() < refusesUntilNanos && random.chance(refusedShare));
         refusesNextWrite = false;
         return lacks;
     }

@@ -183,6 +183,12 @@ final class FilledCluster {
         tools.groups().submit(request, tools.shard(), _ -> keepWriting(chunk));
     }
 
+    /** Starts to overwrite a whole chunk. */
+    void beginWrite(int chunk, int value) {
+        CloneWorkload.Tools tools = cluster.tools();
+        tools.groups().submit(writeRequest(chunk, CHUNK_BLOCKS, value), tools.shard(), _ -> {});
+    }
+
     private PgRequest writeRequest(int chunk, int blocks, int value) {
         byte[] bytes = new byte[blocks * Sizes.BLOCK_BYTES];
         Arrays.fill(bytes, (byte) value);
@@ -224,7 +230,7 @@ final class FilledCluster {
         }
     }
 
-    private PgId groupOf(int chunk) {
+    PgId groupOf(int chunk) {
         return record().placementGroup(chunk, pool());
     }
 

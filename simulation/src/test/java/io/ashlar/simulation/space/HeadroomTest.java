@@ -3,6 +3,7 @@ package io.ashlar.simulation.space;
 import static io.ashlar.simulation.space.FilledCluster.CHUNKS;
 import static io.ashlar.simulation.space.FilledCluster.CHUNK_BLOCKS;
 import static io.ashlar.simulation.world.SimDisk.HEADROOM_BLOCKS;
+import static io.ashlar.simulation.world.SimWorld.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
@@ -18,7 +19,6 @@ import io.ashlar.simulation.promises.Contents;
 import io.ashlar.simulation.world.SimDisk;
 import java.util.Collection;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -173,35 +173,14 @@ final class HeadroomTest {
         data.run(3);
         overwriteMoreThanTheLogKeeps(data);
 
-        data.disk(3).setJournalFull(true);
+        data.disk(3).refuseWrites(1, 10 * SECOND);
         data.cluster.restart(new NodeId(3));
         data.run(10);
         assertThat(groups(data)).allMatch(group -> group.members().size() == 2);
 
-        data.disk(3).setJournalFull(false);
         data.run(30);
         assertThat(groups(data)).allMatch(group -> group.members().size() == 3);
         data.verify();
-    }
-
-    @Test
-    void aNewReplicaWhoseFirstWriteIsRefusedUnderLoadGetsAllData() {
-        for (int writers = 2; writers <= 8; writers += 2) {
-            FilledCluster data = cluster(3, 1, 2, 1);
-            data.disk(3).refuseNextWrite();
-            data.cluster.kill(new NodeId(2));
-            data.run(3);
-            IntStream.range(0, writers).forEach(data::keepWriting);
-
-            data.cluster
-                    .world()
-                    .runUntil(
-                            () -> groups(data).stream().allMatch(g -> g.isWhole(data.pool())),
-                            60_000_000_000L);
-
-            assertThat(groups(data)).allMatch(group -> group.members().containsKey(new NodeId(3)));
-            assertThat(data.disk(3).availableBlocks()).isEqualTo(data.disk(1).availableBlocks());
-        }
     }
 
     /** A replica that has missed this is compared with the primary's. */

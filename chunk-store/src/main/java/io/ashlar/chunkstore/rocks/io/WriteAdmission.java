@@ -1,6 +1,6 @@
 package io.ashlar.chunkstore.rocks.io;
 
-import io.ashlar.chunkstore.RefusedWrites;
+import io.ashlar.chunkstore.RefusedBatches;
 import io.ashlar.chunkstore.journal.PayloadStore;
 import io.ashlar.chunkstore.rocks.index.Checkpoints;
 import io.ashlar.chunkstore.rocks.space.SpaceGauge;
@@ -28,7 +28,7 @@ public record WriteAdmission(
         SpaceGauge gauge,
         Checkpoints checkpoints,
         IntPredicate compressedPools,
-        RefusedWrites refused) {
+        RefusedBatches refused) {
     enum Decision {
         ACCEPT,
         ACCEPT_COMPRESSED,

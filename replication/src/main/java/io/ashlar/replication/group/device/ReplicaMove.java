@@ -118,7 +118,21 @@ final class ReplicaMove implements Mirror.Listener {
         return fits;
     }
 
+    /**
+     * The copier skips blocks that mirrored writes overwrite, and the target may still refuse those
+     * writes. This empty write completes after them.
+     */
     private void onCopied() {
+        mirror.writeToTarget(
+                List.of(new StoreOp.TrimLog(group.id(), 0)),
+                () -> {
+                    if (state == State.COPYING) {
+                        removeMark();
+                    }
+                });
+    }
+
+    private void removeMark() {
         mirror.writeToTarget(
                 List.of(new StoreOp.PutState(group.id(), LearnState.encode(null))),
                 () -> {

@@ -56,7 +56,6 @@ public final class Replica {
     private @Nullable LearnState learnState;
     private @Nullable String failure;
     private int writesOutstanding;
-    private boolean isDropping;
 
     /** The number of writes issued without fsync. */
     private long cachedWrites;
@@ -286,20 +285,8 @@ public final class Replica {
         committed = 0;
         committedStored = 0;
         learnState = null;
-        isDropping = true;
         layerMaps.clear();
-        write(
-                null,
-                List.of(new StoreOp.DropGroup(pg)),
-                stored -> {
-                    isDropping = false;
-                    done.accept(stored);
-                });
-    }
-
-    /** Whether a deletion is in progress. It can take long, and later writes wait for it. */
-    public boolean isDropping() {
-        return isDropping;
+        write(null, List.of(new StoreOp.DropGroup(pg)), done);
     }
 
     /** Reads blocks. The result includes earlier appends only after {@link #whenQuiet}. */
@@ -360,8 +347,7 @@ public final class Replica {
                     switch (result) {
                         case WriteResult.Durable() ->
                                 fsyncedWrites = Math.max(fsyncedWrites, before);
-                        case WriteResult.OutOfSpace() ->
-                                failure = "device " + device.id() + " is full";
+                        case WriteResult.OutOfSpace() -> onRefused(ops);
                         case WriteResult.Failed(String reason) ->
                                 failure = "device " + device.id() + " failed: " + reason;
                     }
@@ -372,6 +358,16 @@ public final class Replica {
             device.writeCached(ops, shard, onResult);
         } else {
             device.write(ops, shard, onResult);
+        }
+    }
+
+    /** A refused commit point or truncation is no failure, since the next one replaces it. */
+    private void onRefused(List<StoreOp> ops) {
+        if (ops.stream()
+                .allMatch(op -> op instanceof StoreOp.Committed || op instanceof StoreOp.TrimLog)) {
+            committedStored = 0;
+        } else {
+            failure = "device " + device.id() + " is full";
         }
     }
 

@@ -9,25 +9,34 @@ import java.util.concurrent.ConcurrentHashMap;
  * Tracks the writes that a device has refused for lack of space, so that it also refuses the queued
  * writes that depend on them (docs/protocol.md, "No gaps"). Thread-safe.
  */
-public final class RefusedWrites {
+public final class RefusedBatches {
     /** Groups with a refused log entry. A later entry would leave a gap in the log. */
     private final Set<PgId> withGap = ConcurrentHashMap.newKeySet();
 
-    /** Groups with a refused state. It may mark the replica as incomplete. */
+    /**
+     * Groups with a refused state. It may mark the replica as incomplete, and come with a
+     * truncation of the log that later commit points assume.
+     */
     private final Set<PgId> withoutState = ConcurrentHashMap.newKeySet();
 
     /** Whether a batch depends on an earlier one that was refused. */
     public boolean blocks(List<StoreOp> ops) {
         for (StoreOp op : ops) {
-            boolean isEntry = op instanceof StoreOp.Append;
-            boolean changesBlocks =
-                    isEntry || op instanceof StoreOp.Copy || op instanceof StoreOp.Lose;
-            if ((isEntry && withGap.contains(op.pg()))
-                    || (changesBlocks && withoutState.contains(op.pg()))) {
+            if ((op instanceof StoreOp.Append && withGap.contains(op.pg()))
+                    || (needsState(op)
+                            && withoutState.contains(op.pg())
+                            && ops.stream().noneMatch(StoreOp.PutState.class::isInstance))) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean needsState(StoreOp op) {
+        return op instanceof StoreOp.Append
+                || op instanceof StoreOp.Copy
+                || op instanceof StoreOp.Lose
+                || op instanceof StoreOp.Committed;
     }
 
     /** Call for every refused batch, also for one that {@link #blocks} has refused. */
@@ -47,6 +56,10 @@ public final class RefusedWrites {
                 forget(op.pg());
             } else if (op instanceof StoreOp.PutState) {
                 withoutState.remove(op.pg());
+            } else if (op instanceof StoreOp.ReplaceLog(var pg, var entries, long below)
+                    && entries.isEmpty()
+                    && below == Long.MAX_VALUE) {
+                withGap.remove(pg);
             }
         }
     }
