@@ -27,7 +27,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * A member's disk is far behind with its writes, and hosts then discard those chunks. It must not
+ * A learner's disk is far behind with its writes, and hosts then discard those chunks. It must not
  * return to the group with them (docs/protocol.md, "Learners").
  */
 final class QueuedWritesTest {
@@ -47,7 +47,12 @@ final class QueuedWritesTest {
     private static final int CHUNKS = 24;
     private static final int CHUNK_BYTES = Sizes.CHUNK_BYTES_MIN;
     private static final int LOG_ENTRIES = 16;
-    private static final long HANG = 20 * SimWorld.SECOND;
+    private static final long REQUEST_DELAY = 6 * SimWorld.SECOND;
+
+    /** Ends soon after the comparison starts. A repeated comparison would find the chunks. */
+    private static final long HANG = REQUEST_DELAY + SimWorld.SECOND / 2;
+
+    private static final long SHORT = 20 * SimWorld.SECOND;
     private static final long LONG = 120 * SimWorld.SECOND;
 
     @Test
@@ -101,8 +106,7 @@ final class QueuedWritesTest {
                         .orElseThrow();
         SimDisk hung = cluster.simNode(secondary).disks().getFirst();
 
-        hung.keepBusy(HANG);
-        // As a learner, it queues writes that are committed without it.
+        cluster.pause(secondary);
         cluster.world()
                 .runUntil(
                         () ->
@@ -111,8 +115,15 @@ final class QueuedWritesTest {
                                         .get(group.id())
                                         .members()
                                         .containsKey(secondary),
-                        HANG);
-        cluster.world().runFor(SimWorld.SECOND / 2);
+                        SHORT);
+        // The reply to its first join request is late, so it sends another, which is delayed.
+        cluster.network().stall(group.primary(), secondary, 2 * SimWorld.SECOND);
+        cluster.resume(secondary);
+        cluster.world().runFor(SimWorld.SECOND);
+        cluster.network().stall(secondary, group.primary(), REQUEST_DELAY);
+
+        // As a learner, it queues writes that are committed without it.
+        hung.keepBusy(HANG);
         byte[] bytes = new byte[Sizes.BLOCK_BYTES];
         Arrays.fill(bytes, (byte) 7);
         Payload data = Payload.of(bytes);
@@ -121,16 +132,15 @@ final class QueuedWritesTest {
                 cluster,
                 volume,
                 chunk -> new PgRequest.Write(group.id(), 1, chunk, 0, data, checksums));
-        // Its catch-up ends, so it misses the trims.
-        cluster.pause(secondary);
+        // Its catch-up times out, so it misses the trims.
         cluster.world().runFor(4 * SimWorld.SECOND);
 
         forEachChunk(
                 cluster,
                 volume,
                 chunk -> new PgRequest.Trim(group.id(), 1, new BlockRange(chunk, 0, 1)));
-        cluster.resume(secondary);
-        cluster.world().runFor(HANG);
+        // The delayed request starts a comparison while the writes are still queued.
+        cluster.world().runFor(SHORT);
         cluster.healAllFaults();
         cluster.convergence().await(LONG);
 
@@ -153,7 +163,7 @@ final class QueuedWritesTest {
                             life.process().shard("client"),
                             replies::add);
         }
-        assertThat(cluster.world().runUntil(() -> replies.size() == CHUNKS, HANG)).isTrue();
+        assertThat(cluster.world().runUntil(() -> replies.size() == CHUNKS, SHORT)).isTrue();
         assertThat(replies).allMatch(PgReply.Done.class::isInstance);
     }
 }
