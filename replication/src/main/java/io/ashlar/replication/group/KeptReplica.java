@@ -78,6 +78,8 @@ final class KeptReplica {
         } else if (nowNanos - committedSeenNanos >= STORE_COMMIT_NANOS
                 && isActive()
                 && rules.has(Rule.STORE_COMMIT_POINT)) {
+            // A retry in every tick would always be in flight, which prevents a join request.
+            committedSeenNanos = nowNanos;
             replica.storeCommitPoint();
         }
     }

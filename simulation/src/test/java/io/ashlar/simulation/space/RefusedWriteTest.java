@@ -10,11 +10,14 @@ import io.ashlar.common.NodeId;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.group.replica.LearnState;
+import io.ashlar.replication.wire.GroupMessage;
 import io.ashlar.simulation.Options;
 import io.ashlar.simulation.Program;
 import io.ashlar.simulation.Run;
 import io.ashlar.simulation.Scenario;
 import io.ashlar.simulation.world.SimDisk;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +44,14 @@ final class RefusedWriteTest {
 
     private static int chunksOn(SimDisk disk, FilledCluster data) {
         return disk.chunks(data.groupOf(0)).size();
+    }
+
+    private static GroupContents storedOn(SimDisk disk, FilledCluster data) {
+        return disk.open(data.cluster.tools().process()).load(data.groupOf(0));
+    }
+
+    private static NodeId secondary(FilledCluster data) {
+        return group(data).primary().equals(FIRST) ? SECOND_NODE : FIRST;
     }
 
     private static void await(FilledCluster data, BooleanSupplier condition) {
@@ -82,7 +93,9 @@ final class RefusedWriteTest {
 
             await(data, () -> group(data).members().containsKey(SPARE));
 
-            assertThat(chunksOn(data.disk(3), data)).isEqualTo(CHUNKS);
+            assertThat(data.disk(3).digests(data.groupOf(0)))
+                    .hasSize(CHUNKS)
+                    .isEqualTo(data.disk(1).digests(data.groupOf(0)));
         }
     }
 
@@ -117,8 +130,7 @@ final class RefusedWriteTest {
 
             BooleanSupplier looksComplete =
                     () -> {
-                        GroupContents stored =
-                                target.open(data.cluster.tools().process()).load(data.groupOf(0));
+                        GroupContents stored = storedOn(target, data);
                         return !stored.log().isEmpty()
                                 && LearnState.decode(stored.state()) == null
                                 && chunksOn(target, data) < CHUNKS;
@@ -139,5 +151,55 @@ final class RefusedWriteTest {
         beginMove(data, target);
 
         data.verify();
+    }
+
+    /** The target's log would list the entry, and the copy would lack its data. */
+    @Test
+    void aMoveCopiesNothingIfItsSourceRefusesAnEarlierEntry() {
+        FilledCluster data = cluster(2);
+        NodeId secondary = secondary(data);
+        SimDisk target = emptyDiskOf(secondary, data);
+        data.run(3);
+        for (SimDisk disk : data.cluster.disksOf(secondary)) {
+            if (!disk.equals(target)) {
+                disk.keepBusy(200 * MILLI);
+                disk.refuseNextWrite();
+            }
+        }
+        data.beginWrite(0, 2);
+        data.cluster.world().runFor(20 * MILLI);
+        // The primary does not learn of the refusal, so the secondary remains a member.
+        data.cluster.network().stall(secondary, group(data).primary(), SECOND);
+        for (int i = 0; i < 20 && storedOn(target, data).log().isEmpty(); i++) {
+            data.cluster.moveReplicas(secondary);
+            data.cluster.world().runFor(5 * MILLI);
+        }
+        assertThat(storedOn(target, data).log()).as("the target's log").isNotEmpty();
+
+        assertThat(data.cluster.world().runUntil(() -> chunksOn(target, data) > 0, SECOND / 2))
+                .isFalse();
+    }
+
+    @Test
+    void retriesOfACommitPointDoNotPreventAJoinRequest() {
+        FilledCluster data = cluster(1);
+        NodeId secondary = secondary(data);
+        data.cluster.disksOf(secondary).getFirst().refuseWrites(1, 60 * SECOND);
+        data.run(3);
+        data.cluster.pause(secondary);
+        await(data, () -> !group(data).members().containsKey(secondary));
+        Set<NodeId> joining = new HashSet<>();
+        data.cluster
+                .network()
+                .observe((from, _, message) -> {
+                    if (message instanceof GroupMessage.Join) {
+                        joining.add(from.node());
+                    }
+                });
+
+        data.cluster.resume(secondary);
+        data.run(3);
+
+        assertThat(joining).contains(secondary);
     }
 }

@@ -96,7 +96,17 @@ final class ReplicaMove implements Mirror.Listener {
         mirror.write(
                 List.of(new StoreOp.Committed(group.id(), replica.committed())),
                 false,
-                _ -> copier.start());
+                _ -> startCopy(replica));
+    }
+
+    /** If the source has refused an earlier entry, the target's log lists data that is missing. */
+    private void startCopy(Replica replica) {
+        String failure = replica.failure();
+        if (failure == null) {
+            copier.start();
+        } else {
+            cancel(failure);
+        }
     }
 
     @Override
