@@ -8,6 +8,7 @@ import io.ashlar.node.configuration.FileNames;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.logging.Logging;
+import io.ashlar.node.startup.NativeHeap;
 import io.ashlar.node.startup.NodeAssembly;
 import io.ashlar.node.startup.Umask;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ public final class Main {
         Locale.setDefault(Locale.ROOT); // also affects files and names that libraries write
         Logging.silence();
         Umask.restrictToOwner();
+        NativeHeap.limitFreeMemory();
         Check.haltOnViolation();
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, error) -> LOG.error("uncaught exception on {}", thread.getName(), error));
