@@ -14,15 +14,20 @@ import java.lang.foreign.MemorySegment;
 public final class NativeHeap {
     private static final int M_TRIM_THRESHOLD = -1;
     private static final int M_MMAP_THRESHOLD = -3;
-    private static final int TRIM_BYTES = 4 << 20;
+
+    /** Netty does not pool frames above 1 MiB. After a trim, each of their pages faults again. */
+    private static final int TRIM_BYTES = 16 << 20;
 
     /** Setting one threshold freezes the other. I/O buffers must not need an mmap each. */
     private static final int MMAP_BYTES = 32 << 20;
 
     private NativeHeap() {}
 
-    /** Does nothing if the C library has no mallopt(3). */
+    /** Does nothing if the environment sets the limit, or the C library has no mallopt(3). */
     public static void limitFreeMemory() {
+        if (System.getenv("MALLOC_TRIM_THRESHOLD_") != null) {
+            return;
+        }
         Linker.nativeLinker()
                 .defaultLookup()
                 .find("mallopt")
