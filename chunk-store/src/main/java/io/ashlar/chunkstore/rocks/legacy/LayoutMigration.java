@@ -101,9 +101,14 @@ public final class LayoutMigration {
     /**
      * A piece for the write thread to migrate.
      *
+     * @param units empty if the blocks were overwritten or deleted between the seek and the read
      * @param after the progress after this piece
      */
     record Piece(List<BlockIndex.Key> units, Progress after) implements PendingWrite.Maintenance {
+        PgId pg() {
+            return Keys.groupOf(after.next);
+        }
+
         @Override
         public int blocks() {
             return units.size() * Unit.BLOCKS;
@@ -197,7 +202,7 @@ public final class LayoutMigration {
                 }
                 long begun = clock.nanos();
                 long others = requests();
-                Optional<Piece> piece = next(now);
+                Optional<Piece> piece = next(packed, now);
                 if (piece.isEmpty()) {
                     if (finish(now, last)) {
                         return;
@@ -205,7 +210,7 @@ public final class LayoutMigration {
                     sleep(SPACE_POLL_NANOS);
                     continue;
                 }
-                PgId pg = piece.get().units.getFirst().pg();
+                PgId pg = piece.get().pg();
                 if (last != null && !last.equals(pg)) {
                     reclaimer.request(last);
                 }
@@ -232,7 +237,7 @@ public final class LayoutMigration {
     }
 
     /** Finds the next blocks, and reads them into the cache. */
-    private Optional<Piece> next(Progress from) throws RocksDBException {
+    static Optional<Piece> next(PackedBlocks packed, Progress from) throws RocksDBException {
         Optional<byte[]> key = packed.firstFrom(from.next);
         if (key.isEmpty()) {
             return Optional.empty();
