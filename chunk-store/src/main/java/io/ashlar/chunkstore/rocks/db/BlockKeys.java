@@ -1,5 +1,6 @@
 package io.ashlar.chunkstore.rocks.db;
 
+import io.ashlar.common.Sizes;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
 
 /**
  * Finds keys in a column family whose values may be corrupt. A RocksDB iterator reads the value
@@ -30,12 +32,22 @@ public final class BlockKeys {
 
     /** The first key that is not less than {@code from}. */
     public Optional<byte[]> firstFrom(byte[] from) throws RocksDBException {
-        try (RocksIterator iterator = db.newIterator(family, readOptions)) {
+        // All seeks of a binary search must see the same keys.
+        Snapshot snapshot = db.getSnapshot();
+        try (ReadOptions view = new ReadOptions(readOptions).setSnapshot(snapshot)) {
+            return firstFrom(view, from);
+        } finally {
+            db.releaseSnapshot(snapshot);
+        }
+    }
+
+    private Optional<byte[]> firstFrom(ReadOptions view, byte[] from) throws RocksDBException {
+        try (RocksIterator iterator = db.newIterator(family, view)) {
             iterator.seek(from);
             iterator.status();
             return iterator.isValid() ? Optional.of(iterator.key()) : Optional.empty();
         } catch (RocksDBException e) {
-            return Optional.of(firstFromByHalving(from));
+            return Optional.of(firstFromByHalving(view, from));
         }
     }
 
@@ -43,26 +55,28 @@ public final class BlockKeys {
      * Finds the key by binary search over the upper bound, since an iterator still reveals whether
      * a key exists below a bound.
      */
-    private byte[] firstFromByHalving(byte[] from) throws RocksDBException {
+    private byte[] firstFromByHalving(ReadOptions view, byte[] from) throws RocksDBException {
         BigInteger low = new BigInteger(1, Arrays.copyOf(from, Keys.BLOCK_BYTES));
         BigInteger high = END.subtract(BigInteger.ONE);
-        if (!isAnyBetween(from, high)) {
-            throw new RocksDBException("the keys themselves are damaged");
-        }
         while (high.subtract(low).compareTo(BigInteger.ONE) > 0) {
             BigInteger middle = low.add(high).shiftRight(1);
-            if (isAnyBetween(from, middle)) {
+            if (isAnyBetween(view, from, middle)) {
                 high = middle;
             } else {
                 low = middle;
             }
         }
-        return bytes(low);
+        byte[] key = bytes(low);
+        long offset = Integer.toUnsignedLong(Keys.blockOf(key)) * Sizes.BLOCK_BYTES;
+        if (offset >= Sizes.CHUNK_BYTES_MAX || isAnyBetween(view, from, low)) {
+            throw new RocksDBException("the keys themselves are damaged");
+        }
+        return key;
     }
 
-    private boolean isAnyBetween(byte[] from, BigInteger end) {
+    private boolean isAnyBetween(ReadOptions view, byte[] from, BigInteger end) {
         try (Slice bound = new Slice(bytes(end));
-                ReadOptions bounded = new ReadOptions(readOptions).setIterateUpperBound(bound);
+                ReadOptions bounded = new ReadOptions(view).setIterateUpperBound(bound);
                 RocksIterator iterator = db.newIterator(family, bounded)) {
             iterator.seek(from);
             iterator.status();
