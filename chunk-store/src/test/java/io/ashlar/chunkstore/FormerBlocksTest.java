@@ -14,7 +14,10 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeEach;
@@ -108,6 +111,20 @@ class FormerBlocksTest {
         try (TestDevice device = new TestDevice(config(directory))) {
             assertThat(device.device.formerBytes()).isZero();
             verify(device);
+        }
+    }
+
+    @Test
+    void blocksThatChangeBeforeTheirMigrationAreCountedOnce() {
+        try (TestDevice device = new TestDevice(config(directory))) {
+            overwrite(device, CHUNKS - 1);
+            StoreOp trim = TestDevice.trim(1, new BlockRange(chunk(CHUNKS - 2), HOLE, 3));
+            assertThat(device.write(trim)).isEqualTo(WriteResult.DURABLE);
+            awaitEnd(device);
+            CompletableFuture<Map<Integer, Long>> counts = new CompletableFuture<>();
+            device.device.blocksOfPools(Set.of(PG.pool()), Runnable::run, counts::complete);
+            assertThat(TestDevice.await(counts))
+                    .containsEntry(PG.pool(), CHUNKS * CHUNK_BLOCKS - 3L);
         }
     }
 

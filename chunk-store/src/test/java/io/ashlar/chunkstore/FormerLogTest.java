@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.chunkstore.rocks.FormerDevice;
+import io.ashlar.chunkstore.rocks.legacy.LogRecords;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.data.Payload;
 import java.io.IOException;

@@ -45,6 +45,7 @@ public final class FormerDevice implements AutoCloseable {
     private final RocksDB db;
     private final GroupRecords records;
     private long cachedFrom = ALL_FORCED;
+    private boolean isCompressed;
 
     public FormerDevice(DeviceConfig config) throws RocksDBException, IOException {
         NativeLibrary.load(config.nativeDirectory());
@@ -86,6 +87,11 @@ public final class FormerDevice implements AutoCloseable {
         write(op, true);
     }
 
+    /** Compresses the blocks of all later writes. */
+    public void compress() {
+        isCompressed = true;
+    }
+
     public void writeCached(StoreOp op) throws RocksDBException {
         write(op, false);
     }
@@ -117,10 +123,14 @@ public final class FormerDevice implements AutoCloseable {
             throws RocksDBException {
         for (int i = 0; i < range.count(); i++) {
             int offset = blocks.data().offset() + i * Sizes.BLOCK_BYTES;
+            byte[] data = blocks.data().array();
+            int checksum = blocks.checksums()[i];
             batch.put(
                     families.get(1),
                     record.key(pg, range.chunk(), range.first() + i),
-                    record.encode(blocks.data().array(), offset, blocks.checksums()[i]));
+                    isCompressed
+                            ? record.encodeCompressed(data, offset, checksum)
+                            : record.encode(data, offset, checksum));
         }
     }
 

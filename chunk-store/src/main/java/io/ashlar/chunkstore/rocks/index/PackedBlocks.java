@@ -32,9 +32,13 @@ public final class PackedBlocks {
     private final List<ColumnFamilyHandle> families;
     private final ReadOptions readOptions;
     private final BlockKeys keys;
+    private final boolean hadUnindexedAtOpen;
 
     /** Whether unindexed blocks may exist. No new ones are ever created. */
     private volatile boolean hasUnindexed;
+
+    /** All blocks before this key are indexed. Seeks start here, to avoid their tombstones. */
+    private volatile byte[] indexedBefore = new byte[Keys.BLOCK_BYTES];
 
     /** Owned by the write thread. */
     private final BlockRecord record = new BlockRecord();
@@ -53,6 +57,7 @@ public final class PackedBlocks {
         this.readOptions = readOptions;
         this.keys = new BlockKeys(db, family, readOptions);
         this.hasUnindexed = mayHaveFormer && keys.firstFrom(new byte[Keys.BLOCK_BYTES]).isPresent();
+        this.hadUnindexedAtOpen = hasUnindexed;
     }
 
     /** A reader's buffers, one per block of a MultiGet, allocated on first use. */
@@ -250,12 +255,26 @@ public final class PackedBlocks {
 
     /** Returns the first key from the given one that may belong to an unindexed block. */
     public Optional<byte[]> firstUnindexed(byte[] from) throws RocksDBException {
-        return hasUnindexed ? keys.firstFrom(from) : Optional.empty();
+        if (!hasUnindexed) {
+            return Optional.empty();
+        }
+        byte[] start = indexedBefore;
+        return keys.firstFrom(Arrays.compareUnsigned(from, start) > 0 ? from : start);
+    }
+
+    /** Stays true after the migration, since a reader may have started before its end. */
+    public boolean hadUnindexedAtOpen() {
+        return hadUnindexedAtOpen;
     }
 
     /** Returns the first block key from the given one. */
     public Optional<byte[]> firstFrom(byte[] from) throws RocksDBException {
         return keys.firstFrom(from);
+    }
+
+    /** Records that RocksDB has the units of all blocks before the key. */
+    public void onIndexedBefore(byte[] key) {
+        indexedBefore = key;
     }
 
     /** Records that all blocks are indexed. */

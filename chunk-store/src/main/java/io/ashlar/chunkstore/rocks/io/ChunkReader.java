@@ -189,6 +189,7 @@ public final class ChunkReader {
     private int endOf(PgId pg, ChunkId chunk) throws RocksDBException {
         int end = 0;
         byte[] first = Keys.block(pg, chunk, 0);
+        Optional<byte[]> unnamed = packed.firstUnindexed(first); // before the index: see firstFrom
         try (RocksIterator iterator = db.newIterator(family, readOptions)) {
             iterator.seekForPrev(Keys.afterChunk(pg, chunk));
             iterator.status();
@@ -199,7 +200,6 @@ public final class ChunkReader {
                 }
             }
         }
-        Optional<byte[]> unnamed = packed.firstUnindexed(first);
         boolean hasUnnamed =
                 unnamed.isPresent()
                         && Arrays.equals(
@@ -252,8 +252,15 @@ public final class ChunkReader {
         return groups;
     }
 
+    /**
+     * Returns the first key of an indexed or unindexed block. Blocks move into the index
+     * concurrently, so the view of the index must be the newer one, or a block could be in neither.
+     */
     private Optional<byte[]> firstFrom(RocksIterator units, byte[] from) throws RocksDBException {
         Optional<byte[]> unnamed = packed.firstUnindexed(from);
+        if (packed.hadUnindexedAtOpen()) {
+            units.refresh();
+        }
         units.seek(from);
         units.status();
         if (!units.isValid()) {

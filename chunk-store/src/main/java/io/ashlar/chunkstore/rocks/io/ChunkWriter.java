@@ -67,6 +67,18 @@ public final class ChunkWriter {
         return drafts.size() * UNIT_BYTES;
     }
 
+    /** Adds a unit to this commit. Blocks in the old layout are counted as they enter the index. */
+    private Unit.Draft draft(BlockIndex.Key key, Unit current) throws RocksDBException {
+        if (packed.hadUnindexedAtOpen() && current.hasPacked() && !index.isNamed(key)) {
+            for (int slot = 0; slot < Unit.BLOCKS; slot++) {
+                sizes.add(key.pg(), current.place(slot) == Unit.ABSENT ? 0 : 1);
+            }
+        }
+        Unit.Draft draft = new Unit.Draft(current);
+        drafts.put(key, draft);
+        return draft;
+    }
+
     private interface Change {
         void apply(Unit.Draft unit, int slot, int block) throws RocksDBException, IOException;
     }
@@ -80,8 +92,7 @@ public final class ChunkWriter {
             var key = new BlockIndex.Key(pg, chunk, number);
             Unit.Draft unit = drafts.get(key);
             if (unit == null) {
-                unit = new Unit.Draft(index.current(key));
-                drafts.put(key, unit);
+                unit = draft(key, index.current(key));
             }
             int end = Math.min(range.end(), (number + 1) * Unit.BLOCKS);
             for (; block < end; block++) {
@@ -186,7 +197,7 @@ public final class ChunkWriter {
             if (unit.isEmpty()) {
                 return false;
             }
-            drafts.put(key, new Unit.Draft(unit));
+            draft(key, unit);
         }
         return true;
     }
@@ -211,16 +222,9 @@ public final class ChunkWriter {
      */
     public void moveFormer(Batch batch, BlockIndex.Key key) throws RocksDBException, IOException {
         Unit former = index.current(key);
-        Unit.Draft unit = new Unit.Draft(former);
-        drafts.put(key, unit);
+        Unit.Draft unit = draft(key, former);
+        hasPacked |= former.hasPacked(); // RocksDB must have the unit before progress is reported
         int first = key.unit() * Unit.BLOCKS;
-        int there = 0;
-        for (int slot = 0; slot < Unit.BLOCKS; slot++) {
-            there += former.place(slot) == Unit.ABSENT ? 0 : 1;
-        }
-        if (!index.isNamed(key)) {
-            sizes.add(key.pg(), there); // not counted yet
-        }
         for (PackedBlocks.Plain block : packed.plain(key.pg(), key.chunk(), first)) {
             int slot = block.number() - first;
             if (former.place(slot) != Unit.PACKED) {

@@ -192,6 +192,7 @@ public final class LayoutMigration {
             Progress now = progress;
             PgId last = null;
             while (now != null && !isClosed() && !failure.isSet()) {
+                packed.onIndexedBefore(now.next);
                 if (gauge.isSpaceLow()) {
                     // Migrated blocks use space twice until RocksDB has compacted.
                     if (last != null) {

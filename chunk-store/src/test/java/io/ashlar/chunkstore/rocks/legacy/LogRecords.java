@@ -1,4 +1,4 @@
-package io.ashlar.chunkstore;
+package io.ashlar.chunkstore.rocks.legacy;
 
 import io.ashlar.common.data.Crc32c;
 import java.io.ByteArrayOutputStream;
@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Takes RocksDB's log files apart, and makes others of the records. */
-final class LogRecords {
+public final class LogRecords {
     private static final int BLOCK_BYTES = 32 * 1024;
     private static final int HEADER_BYTES = 7;
     private static final int FULL = 1;
@@ -18,7 +18,7 @@ final class LogRecords {
 
     private LogRecords() {}
 
-    static List<byte[]> read(byte[] file) {
+    public static List<byte[]> read(byte[] file) {
         ByteBuffer log = ByteBuffer.wrap(file).order(ByteOrder.LITTLE_ENDIAN);
         List<byte[]> records = new ArrayList<>();
         ByteArrayOutputStream record = new ByteArrayOutputStream();
@@ -44,7 +44,7 @@ final class LogRecords {
         return records;
     }
 
-    static byte[] write(List<byte[]> records) {
+    public static byte[] write(List<byte[]> records) {
         ByteArrayOutputStream log = new ByteArrayOutputStream();
         for (byte[] record : records) {
             int done = 0;
