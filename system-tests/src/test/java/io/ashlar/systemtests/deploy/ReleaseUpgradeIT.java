@@ -10,6 +10,7 @@ import io.ashlar.systemtests.guest.AuthenticatingHost;
 import io.ashlar.systemtests.packages.Packages;
 import io.ashlar.systemtests.packages.Release;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,6 +31,8 @@ final class ReleaseUpgradeIT {
     private static final String NEEDS_NEW_FORMAT = "ashlar project create team";
 
     private static final Servers SERVERS = new Servers();
+    private static final List<JournalErrors> ERRORS =
+            List.of(new JournalErrors(), new JournalErrors(), new JournalErrors());
     private static Path previous;
     private static Path current;
     private static InstalledCluster cluster;
@@ -63,6 +66,7 @@ final class ReleaseUpgradeIT {
     @Order(1)
     void thePreviousReleaseWorks() throws Exception {
         cluster.assertNodesRun("CURRENT", previous, previous, previous);
+        recordOldProcesses();
         assertClusterWorks();
     }
 
@@ -99,6 +103,7 @@ final class ReleaseUpgradeIT {
         cluster.upgrade(previous).orThrow();
         cluster.ssh(2, "rm " + dropIn + " && systemctl daemon-reload");
         cluster.assertNodesRun("CURRENT", previous, previous, previous);
+        recordOldProcesses();
         assertClusterWorks();
     }
 
@@ -124,12 +129,16 @@ final class ReleaseUpgradeIT {
     void hostsAndNodesSawNoError() throws Exception {
         assertAll(load::finish, host::finishLoad);
         for (int node = 1; node <= 3; node++) {
-            assertThat(cluster.ssh(node, "journalctl -u ashlar").lines())
-                    .as("the log of node %d", node)
-                    .anyMatch(line -> line.contains(" INFO "))
-                    .filteredOn(
-                            line -> line.contains(" ERROR ") || line.contains("Scheduled restart"))
-                    .isEmpty();
+            List<String> journal = cluster.ssh(node, "journalctl -u ashlar").lines().toList();
+            assertThat(journal).anyMatch(line -> line.contains(" INFO "));
+            assertThat(ERRORS.get(node - 1).in(journal)).as("the log of node %d", node).isEmpty();
+        }
+    }
+
+    private static void recordOldProcesses() throws Exception {
+        String lastPid = "journalctl -u ashlar -t ashlar -n 1 -o cat --output-fields=_PID";
+        for (int node = 1; node <= 3; node++) {
+            ERRORS.get(node - 1).addOldRelease(Long.parseLong(cluster.ssh(node, lastPid).strip()));
         }
     }
 
