@@ -7,6 +7,9 @@ import static io.ashlar.chunkstore.TestDevice.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.chunkstore.service.RocksChunkDevice;
+import io.ashlar.common.BlockRange;
+import io.ashlar.common.BootTimeClock;
+import io.ashlar.common.Clock;
 import io.ashlar.common.PgId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Sizes;
@@ -15,16 +18,27 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Blocks of compressed pools take less room, and nobody else notices that they are compressed. */
 class CompressionTest {
     private static final int BLOCKS = 1000;
     private static final PgId COMPRESSED = new PgId(2, 0);
     private static final IntPredicate OF_POOL_2 = pool -> pool == 2;
+
+    /** Offsets in a blob file of the first record's header, key and value. */
+    private static final int HEADER_AT = 35;
+
+    private static final int KEY_AT = 70;
+    private static final int VALUE_AT = 200;
 
     @TempDir Path directory;
 
@@ -128,5 +142,97 @@ class CompressionTest {
         assertThat(digests[0]).isNotZero().isEqualTo(digests[1]);
         assertThat(found[0].checksums()).isEqualTo(found[1].checksums());
         assertThat(found[1].damaged().isEmpty()).isTrue();
+    }
+
+    /** RocksDB's garbage collection cannot relocate a corrupt block, and fails its compaction. */
+    @ParameterizedTest
+    @ValueSource(ints = {HEADER_AT, KEY_AT, VALUE_AT})
+    @Tag("long")
+    void aCorruptBlockOnlyPostponesGarbageCollection(int offset) throws Exception {
+        DeviceConfig config = config(directory).withCapacityBytes(256 << 20);
+        List<Path> blobs = writeBlobFilePerChunk(config);
+        Images.flip(blobs.getFirst(), offset);
+
+        try (TestDevice device = new TestDevice(withShortTicks(config), true)) {
+            compactUntil(device, () -> !Files.exists(blobs.getLast()));
+            assertThat(device.device.failure()).isEmpty();
+            assertThat(blobs.getFirst()).exists();
+            assertThat(device.read(PG, range(0, 1))).isInstanceOf(ReadResult.Corrupt.class);
+
+            device.write(new StoreOp.Copy(PG, range(0, 1), blocks(1, 0)));
+            compactUntil(device, () -> !Files.exists(blobs.getFirst()));
+            assertThat(device.device.failure()).isEmpty();
+            for (int chunk = 0; chunk < 7; chunk++) {
+                assertThat(device.readOk(startOf(chunk)).data())
+                        .isEqualTo(blocks(100, chunk).data());
+            }
+        }
+    }
+
+    /** A failed device is rebuilt elsewhere, but a full one would stop its groups' writes. */
+    @Test
+    @Tag("long")
+    void aCorruptBlockFailsADeviceThatNeedsGarbageCollection() throws Exception {
+        DeviceConfig config = config(directory).withCapacityBytes(64 << 20);
+        Images.flip(writeBlobFilePerChunk(config).getFirst(), VALUE_AT);
+
+        try (TestDevice device = new TestDevice(withShortTicks(config), true)) {
+            Blocks filler = random(100);
+            int chunk = 8;
+            while (device.write(new StoreOp.Copy(PG, startOf(chunk), filler))
+                    .equals(WriteResult.DURABLE)) {
+                chunk++;
+            }
+            compactUntil(device, () -> false);
+            assertThat(device.device.failure().orElseThrow())
+                    .contains("space is low", "Blob CRC mismatch");
+        }
+    }
+
+    private static DeviceConfig withShortTicks(DeviceConfig config) {
+        return config.withTickNanos(TimeUnit.MILLISECONDS.toNanos(4));
+    }
+
+    private static BlockRange startOf(int chunk) {
+        return new BlockRange(TestDevice.chunk(chunk), 0, 100);
+    }
+
+    /** Writes eight chunks, and returns their blob files, oldest first. */
+    private List<Path> writeBlobFilePerChunk(DeviceConfig config) throws IOException {
+        RocksChunkDevice.format(config, RandomSource.system());
+        DeviceConfig withoutCollection = config.withTickNanos(TimeUnit.HOURS.toNanos(1));
+        try (TestDevice device = new TestDevice(withoutCollection, true)) {
+            var state = new StoreOp.PutState(PG, Payload.of(new byte[16 << 10]));
+            for (int chunk = 0; chunk < 8; chunk++) {
+                device.write(new StoreOp.Copy(PG, startOf(chunk), blocks(100, chunk)));
+                // Wrapping the journal flushes the memtables.
+                for (long bytes = 0; bytes <= config.journalBytes(); bytes += 16 << 10) {
+                    device.writeCached(state);
+                }
+            }
+        }
+        List<Path> blobs = Images.files(directory, ".blob");
+        assertThat(blobs).hasSize(8);
+        return blobs;
+    }
+
+    /**
+     * Deletes the last chunk, which requests a compaction, and rewrites a block of the first, so
+     * that the compaction includes it. Repeats until the condition holds or the device fails.
+     */
+    private static void compactUntil(TestDevice device, BooleanSupplier isDone)
+            throws InterruptedException {
+        Clock clock = new BootTimeClock();
+        long deadline = clock.nanos() + TimeUnit.SECONDS.toNanos(60);
+        Payload last = blocks(100, 0).data().slice(99 * Sizes.BLOCK_BYTES, Sizes.BLOCK_BYTES);
+        long sequence = device.device.load(PG).log().size();
+        while (!isDone.getAsBoolean() && device.device.failure().isEmpty()) {
+            assertThat(clock.nanos()).isLessThan(deadline);
+            device.write(
+                    TestDevice.trim(++sequence, range(99, 1)),
+                    TestDevice.trim(++sequence, new BlockRange(TestDevice.chunk(7), 0, 1024)));
+            device.write(new StoreOp.Copy(PG, range(99, 1), Blocks.checksummed(last)));
+            Thread.sleep(200);
+        }
     }
 }

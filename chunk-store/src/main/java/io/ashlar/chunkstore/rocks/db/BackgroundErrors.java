@@ -2,7 +2,9 @@ package io.ashlar.chunkstore.rocks.db;
 
 import io.ashlar.chunkstore.NoSpace;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.RocksDBException;
@@ -10,9 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives RocksDB's log, and sorts failed flushes and compactions into those that lacked space,
- * which are retried, and all others, which fail the device. An event listener cannot do this: the
- * Java binding throws on the error reason of a flush without a write-ahead log. Thread-safe.
+ * Receives RocksDB's log, and sorts failed flushes and compactions into those that lacked space or
+ * read a corrupt blob, which are retried, and all others, which fail the device. An event listener
+ * cannot do this: the Java binding throws on the error reason of a flush without a write-ahead log.
+ * Thread-safe.
  */
 final class BackgroundErrors extends org.rocksdb.Logger {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundErrors.class);
@@ -22,6 +25,7 @@ final class BackgroundErrors extends org.rocksdb.Logger {
 
     private final Path database;
     private final AtomicLong flushesWithoutSpace = new AtomicLong();
+    private final AtomicReference<@Nullable String> corruptBlob = new AtomicReference<>();
     private volatile @Nullable String fatal;
 
     BackgroundErrors(Path database) {
@@ -37,7 +41,9 @@ final class BackgroundErrors extends org.rocksdb.Logger {
             }
             LOG.debug("RocksDB in {}: {}", database, message);
         } else if (level == InfoLogLevel.ERROR_LEVEL || level == InfoLogLevel.FATAL_LEVEL) {
-            if (message.contains(FLUSH_FAILED) || message.contains(COMPACTION_FAILED)) {
+            if (message.contains(COMPACTION_FAILED) && CorruptBlob.isReportedIn(message)) {
+                corruptBlob.set(message);
+            } else if (message.contains(FLUSH_FAILED) || message.contains(COMPACTION_FAILED)) {
                 fatal = message;
             }
             LOG.warn("RocksDB in {}: {}", database, message);
@@ -49,6 +55,10 @@ final class BackgroundErrors extends org.rocksdb.Logger {
     /** Returns how many flushes have failed for lack of space since the database was opened. */
     long flushesWithoutSpace() {
         return flushesWithoutSpace.get();
+    }
+
+    Optional<String> takeCorruptBlob() {
+        return Optional.ofNullable(corruptBlob.getAndSet(null));
     }
 
     /** Throws if a flush or compaction has failed for any other reason. */

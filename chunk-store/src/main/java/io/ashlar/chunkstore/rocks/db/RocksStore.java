@@ -332,6 +332,11 @@ public final class RocksStore implements AutoCloseable {
         return failed > flushesRepeated;
     }
 
+    /** Returns the error of a compaction that has read a corrupt blob since the last call. */
+    public Optional<String> takeCorruptBlob() {
+        return errors.takeCorruptBlob();
+    }
+
     public boolean isFlushRunning() throws RocksDBException {
         return db.getLongProperty("rocksdb.num-running-flushes") > 0;
     }

@@ -57,6 +57,13 @@ final class GarbageLimit {
         }
     }
 
+    /** Disables collection until the next {@link #adjust}. */
+    void suspend() throws RocksDBException {
+        if (isOpen()) {
+            set(0);
+        }
+    }
+
     private static boolean isFarFrom(long taking, long affordable) {
         return taking > affordable || affordable > HYSTERESIS * taking;
     }

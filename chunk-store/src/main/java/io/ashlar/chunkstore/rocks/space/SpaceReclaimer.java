@@ -2,6 +2,7 @@ package io.ashlar.chunkstore.rocks.space;
 
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.NoSpace;
+import io.ashlar.chunkstore.rocks.db.CorruptBlob;
 import io.ashlar.chunkstore.rocks.db.Failure;
 import io.ashlar.chunkstore.rocks.db.Keys;
 import io.ashlar.chunkstore.rocks.db.RocksStore;
@@ -11,6 +12,7 @@ import io.ashlar.common.PgId;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -48,6 +50,9 @@ public final class SpaceReclaimer {
     /** The pause after a relocation that freed nothing, or had no space. */
     private static final int PAUSE_TICKS = 30;
 
+    /** How long garbage collection is suspended after it has read a corrupt blob. */
+    private static final int SUSPENSION_TICKS = 600;
+
     /**
      * While the device is writable, live data is relocated only if {@code 1 / WORTH_PART} of the
      * blob files is garbage.
@@ -84,6 +89,7 @@ public final class SpaceReclaimer {
     private int waitingTicks;
     private int quietTicks;
     private int pausedTicks;
+    private int suspendedTicks;
 
     /** Whether a deletion's space may not have been fully reclaimed. */
     private boolean isOwed;
@@ -127,7 +133,7 @@ public final class SpaceReclaimer {
                 if (pausedTicks > 0) {
                     pausedTicks--;
                 }
-                garbage.adjust();
+                limitGarbageCollection();
                 if (!store.isFlushStalled()) {
                     compactRequested();
                     relocateLiveData();
@@ -135,10 +141,38 @@ public final class SpaceReclaimer {
             } catch (RocksDBException | IOException | RuntimeException e) {
                 if (NoSpace.isCauseOf(e) || isTooLarge(e)) {
                     LOG.debug("no space for a compaction; will retry: {}", e.getMessage());
+                } else if (CorruptBlob.isReportedIn(String.valueOf(e.getMessage()))) {
+                    LOG.debug("a compaction read a corrupt blob; will retry: {}", e.getMessage());
                 } else if (!isClosed()) {
                     failure.set("compacting failed: " + e, e);
                 }
             }
+        }
+    }
+
+    /**
+     * Garbage collection cannot relocate a corrupt blob, and fails each compaction that tries. It
+     * is suspended so that the other compaction work continues until the block is repaired. If
+     * space is low, the device fails instead: its groups are then rebuilt elsewhere, and stay
+     * writable.
+     */
+    private void limitGarbageCollection() throws RocksDBException {
+        Optional<String> corruption = store.takeCorruptBlob();
+        boolean isSpaceLow = gauge.isSpaceLow();
+        if (corruption.isPresent() && isSpaceLow) {
+            String reason = "space is low, and a corrupt block prevents garbage collection: ";
+            failure.set(reason + corruption.get(), new RocksDBException(corruption.get()));
+        } else if (corruption.isPresent()) {
+            LOG.warn(
+                    "a corrupt block prevents garbage collection in {}; a deep scrub repairs it",
+                    db.getName());
+            suspendedTicks = SUSPENSION_TICKS;
+        }
+        if (suspendedTicks > 0 && !isSpaceLow) {
+            suspendedTicks--;
+            garbage.suspend();
+        } else {
+            garbage.adjust();
         }
     }
 
