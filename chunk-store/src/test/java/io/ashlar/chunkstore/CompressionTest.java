@@ -41,6 +41,7 @@ class CompressionTest {
     private static final int VALUE_AT = 200;
 
     @TempDir Path directory;
+    private long sequence;
 
     private static DeviceConfig config(Path directory) {
         return TestDevice.config(directory);
@@ -154,18 +155,57 @@ class CompressionTest {
         Images.flip(blobs.getFirst(), offset);
 
         try (TestDevice device = new TestDevice(withShortTicks(config), true)) {
-            compactUntil(device, () -> !Files.exists(blobs.getLast()));
+            trimOldestAndNewest(device);
+            awaitOrFailure(device, () -> !Files.exists(blobs.getLast()));
             assertThat(device.device.failure()).isEmpty();
             assertThat(blobs.getFirst()).exists();
             assertThat(device.read(PG, range(0, 1))).isInstanceOf(ReadResult.Corrupt.class);
 
             device.write(new StoreOp.Copy(PG, range(0, 1), blocks(1, 0)));
-            compactUntil(device, () -> !Files.exists(blobs.getFirst()));
+            awaitOrFailure(device, () -> !Files.exists(blobs.getFirst()));
             assertThat(device.device.failure()).isEmpty();
             for (int chunk = 0; chunk < 7; chunk++) {
-                assertThat(device.readOk(startOf(chunk)).data())
-                        .isEqualTo(blocks(100, chunk).data());
+                var kept = new BlockRange(TestDevice.chunk(chunk), 0, 10);
+                assertThat(device.readOk(kept).data()).isEqualTo(blocks(10, chunk).data());
             }
+        }
+    }
+
+    /** Free pages count as space, although the payload file keeps them allocated. */
+    @Test
+    @Tag("long")
+    void aCorruptBlockDoesNotFailADeviceWithFreePages() throws Exception {
+        DeviceConfig config = config(directory).withCapacityBytes(148 << 20);
+        List<Path> blobs = writeBlobFilePerChunk(config);
+        try (TestDevice device = new TestDevice(withoutTicks(config), true)) {
+            Blocks filler = random(100);
+            for (int chunk = 8; chunk < 305; chunk++) {
+                device.write(new StoreOp.Copy(PG, startOf(chunk), filler));
+            }
+            for (int chunk = 8; chunk < 305; chunk++) {
+                trim(device, chunk, 10, 90);
+            }
+        }
+        Images.flip(blobs.getFirst(), VALUE_AT);
+
+        try (TestDevice device = new TestDevice(withShortTicks(config), true)) {
+            trimOldestAndNewest(device);
+            awaitOrFailure(device, () -> !Files.exists(blobs.getLast()));
+            assertThat(device.device.failure()).isEmpty();
+        }
+    }
+
+    /** Without its header, none of a file's blocks can be read. */
+    @Test
+    @Tag("long")
+    void aCorruptBlobFileHeaderFailsTheDevice() throws Exception {
+        DeviceConfig config = config(directory).withCapacityBytes(256 << 20);
+        Images.flip(writeBlobFilePerChunk(config).getFirst(), 0);
+
+        try (TestDevice device = new TestDevice(withShortTicks(config), true)) {
+            trimOldestAndNewest(device);
+            awaitOrFailure(device, () -> false);
+            assertThat(device.device.failure().orElseThrow()).contains("blob log header");
         }
     }
 
@@ -183,7 +223,8 @@ class CompressionTest {
                     .equals(WriteResult.DURABLE)) {
                 chunk++;
             }
-            compactUntil(device, () -> false);
+            trimOldestAndNewest(device);
+            awaitOrFailure(device, () -> false);
             assertThat(device.device.failure().orElseThrow())
                     .contains("space is low", "Blob CRC mismatch");
         }
@@ -193,6 +234,10 @@ class CompressionTest {
         return config.withTickNanos(TimeUnit.MILLISECONDS.toNanos(4));
     }
 
+    private static DeviceConfig withoutTicks(DeviceConfig config) {
+        return config.withTickNanos(TimeUnit.HOURS.toNanos(1));
+    }
+
     private static BlockRange startOf(int chunk) {
         return new BlockRange(TestDevice.chunk(chunk), 0, 100);
     }
@@ -200,8 +245,7 @@ class CompressionTest {
     /** Writes eight chunks, and returns their blob files, oldest first. */
     private List<Path> writeBlobFilePerChunk(DeviceConfig config) throws IOException {
         RocksChunkDevice.format(config, RandomSource.system());
-        DeviceConfig withoutCollection = config.withTickNanos(TimeUnit.HOURS.toNanos(1));
-        try (TestDevice device = new TestDevice(withoutCollection, true)) {
+        try (TestDevice device = new TestDevice(withoutTicks(config), true)) {
             var state = new StoreOp.PutState(PG, Payload.of(new byte[16 << 10]));
             for (int chunk = 0; chunk < 8; chunk++) {
                 device.write(new StoreOp.Copy(PG, startOf(chunk), blocks(100, chunk)));
@@ -216,23 +260,25 @@ class CompressionTest {
         return blobs;
     }
 
-    /**
-     * Deletes the last chunk, which requests a compaction, and rewrites a block of the first, so
-     * that the compaction includes it. Repeats until the condition holds or the device fails.
-     */
-    private static void compactUntil(TestDevice device, BooleanSupplier isDone)
+    /** Leaves 90 % garbage in the two oldest blob files, and only garbage in the newest. */
+    private void trimOldestAndNewest(TestDevice device) {
+        trim(device, 0, 10, 90);
+        trim(device, 1, 10, 90);
+        trim(device, 7, 0, 1024);
+    }
+
+    private void trim(TestDevice device, int chunk, int first, int count) {
+        device.write(
+                TestDevice.trim(++sequence, new BlockRange(TestDevice.chunk(chunk), first, count)));
+    }
+
+    private static void awaitOrFailure(TestDevice device, BooleanSupplier isDone)
             throws InterruptedException {
         Clock clock = new BootTimeClock();
-        long deadline = clock.nanos() + TimeUnit.SECONDS.toNanos(60);
-        Payload last = blocks(100, 0).data().slice(99 * Sizes.BLOCK_BYTES, Sizes.BLOCK_BYTES);
-        long sequence = device.device.load(PG).log().size();
+        long deadline = clock.nanos() + TimeUnit.SECONDS.toNanos(40);
         while (!isDone.getAsBoolean() && device.device.failure().isEmpty()) {
             assertThat(clock.nanos()).isLessThan(deadline);
-            device.write(
-                    TestDevice.trim(++sequence, range(99, 1)),
-                    TestDevice.trim(++sequence, new BlockRange(TestDevice.chunk(7), 0, 1024)));
-            device.write(new StoreOp.Copy(PG, range(99, 1), Blocks.checksummed(last)));
-            Thread.sleep(200);
+            Thread.sleep(20);
         }
     }
 }

@@ -254,6 +254,11 @@ public final class SpaceGauge implements PayloadStore.SpaceCheck {
                 || !hasIndexSpace(reserve);
     }
 
+    /** Unlike {@link #isSpaceLow}, false while free pages leave ample space for writes. */
+    synchronized boolean isNearlyFull() {
+        return free() < measured.size / SCARCE_PART || !isWritable();
+    }
+
     private long free() {
         return measured.capacity - measured.used - acceptedSince;
     }

@@ -50,9 +50,6 @@ public final class SpaceReclaimer {
     /** The pause after a relocation that freed nothing, or had no space. */
     private static final int PAUSE_TICKS = 30;
 
-    /** How long garbage collection is suspended after it has read a corrupt blob. */
-    private static final int SUSPENSION_TICKS = 600;
-
     /**
      * While the device is writable, live data is relocated only if {@code 1 / WORTH_PART} of the
      * blob files is garbage.
@@ -89,7 +86,7 @@ public final class SpaceReclaimer {
     private int waitingTicks;
     private int quietTicks;
     private int pausedTicks;
-    private int suspendedTicks;
+    private final CollectionBackoff backoff = new CollectionBackoff();
 
     /** Whether a deletion's space may not have been fully reclaimed. */
     private boolean isOwed;
@@ -150,30 +147,33 @@ public final class SpaceReclaimer {
         }
     }
 
-    /**
-     * Garbage collection cannot relocate a corrupt blob, and fails each compaction that tries. It
-     * is suspended so that the other compaction work continues until the block is repaired. If
-     * space is low, the device fails instead: its groups are then rebuilt elsewhere, and stay
-     * writable.
-     */
-    private void limitGarbageCollection() throws RocksDBException {
+    private void limitGarbageCollection() throws RocksDBException, IOException {
         Optional<String> corruption = store.takeCorruptBlob();
-        boolean isSpaceLow = gauge.isSpaceLow();
-        if (corruption.isPresent() && isSpaceLow) {
-            String reason = "space is low, and a corrupt block prevents garbage collection: ";
-            failure.set(reason + corruption.get(), new RocksDBException(corruption.get()));
-        } else if (corruption.isPresent()) {
+        if (corruption.isPresent()) {
             LOG.warn(
-                    "a corrupt block prevents garbage collection in {}; a deep scrub repairs it",
+                    "a corrupt block prevents garbage collection in {}; run 'ashlar scrub start --deep'",
                     db.getName());
-            suspendedTicks = SUSPENSION_TICKS;
         }
-        if (suspendedTicks > 0 && !isSpaceLow) {
-            suspendedTicks--;
-            garbage.suspend();
-        } else {
-            garbage.adjust();
+        switch (backoff.onTick(corruption.isPresent(), gauge.isNearlyFull())) {
+            case COLLECT -> garbage.adjust();
+            case SUSPEND -> garbage.suspend();
+            case RETRY -> dropSupersededBlobs();
+            case FAIL -> {
+                String error = corruption.orElseThrow();
+                failure.set(
+                        "space is low, and a corrupt block prevents garbage collection: " + error,
+                        new RocksDBException(error));
+            }
         }
+    }
+
+    /** The bottom level refers to a repaired block's corrupt blob until the levels are merged. */
+    private void dropSupersededBlobs() throws RocksDBException, IOException {
+        garbage.suspend();
+        if (!store.isFlushStalled()) {
+            compact(null, null, options);
+        }
+        var _ = store.takeCorruptBlob(); // from a compaction that started before the suspension
     }
 
     /** RocksDB's "compaction too large" has a status code that its Java binding does not know. */
