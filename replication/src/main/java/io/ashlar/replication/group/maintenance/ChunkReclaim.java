@@ -54,7 +54,10 @@ final class ChunkReclaim {
 
     private static final int INSPECT_BLOCKS_MAX = Sizes.PAYLOAD_BYTES_MAX / Sizes.BLOCK_BYTES;
 
-    private record Copy(BlockRange from, long target) {}
+    /**
+     * @param overwritten the target layer's garbage that the copy replaces
+     */
+    private record Copy(BlockRange from, long target, BitSet overwritten) {}
 
     /** The remaining work on a chunk. */
     private static final class Plan {
@@ -76,6 +79,15 @@ final class ChunkReclaim {
         Plan(ChunkIndex chunk) {
             this.chunk = chunk;
             this.volume = chunk.id().volume();
+        }
+
+        /** Trims the garbage that the copy would have overwritten. */
+        void skip(Copy copy) {
+            if (!isCancelled) {
+                ChunkId target = copy.from().chunk().in(copy.target());
+                (target.isOfFirstLayer() ? doubtful : garbage)
+                        .addAll(BlockRange.runs(target, copy.overwritten(), BATCH));
+            }
         }
 
         boolean isEmpty() {
@@ -219,9 +231,15 @@ final class ChunkReclaim {
                     environment.rules().has(Rule.MERGE_BOUNDS) ? readers.bounds() : new TreeSet<>();
             for (LayerMerge move :
                     LayerMerge.plan(blocks, chunk, garbage, bounds, volume.layer())) {
-                BlockRange.runs(new ChunkId(id, move.source(), index), move.blocks(), BATCH)
-                        .forEach(run -> plan.copies.add(new Copy(run, move.target())));
-                garbage.getOrDefault(move.target(), new BitSet()).andNot(move.blocks());
+                BitSet unseen = garbage.getOrDefault(move.target(), new BitSet());
+                ChunkId source = new ChunkId(id, move.source(), index);
+                for (BlockRange run : BlockRange.runs(source, move.blocks(), BATCH)) {
+                    BitSet overwritten = new BitSet();
+                    overwritten.set(run.first(), run.end());
+                    overwritten.and(unseen);
+                    plan.copies.add(new Copy(run, move.target(), overwritten));
+                }
+                unseen.andNot(move.blocks());
             }
         }
         garbage.forEach((layer, unseen) -> {
@@ -315,7 +333,8 @@ final class ChunkReclaim {
                                 blocks -> {
                                     gate.release(from);
                                     if (blocks == null || blocks.hasAbsent()) {
-                                        next.run(); // lost blocks stay in their layer
+                                        plan.skip(copy); // lost blocks stay in their layer
+                                        next.run();
                                     } else {
                                         write(plan, copy, blocks, next);
                                     }
