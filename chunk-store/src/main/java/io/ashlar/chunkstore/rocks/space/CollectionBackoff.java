@@ -19,24 +19,46 @@ final class CollectionBackoff {
     /** Each retry rewrites the table files, so the delay doubles up to this limit. */
     private static final int DELAY_TICKS_MAX = 32 * DELAY_TICKS_MIN;
 
+    /** A nearly full device fails after this many retries that lacked the space to merge. */
+    private static final int UNMERGED_RETRIES_MAX = 10;
+
     private int delayTicks = DELAY_TICKS_MIN;
     private int remainingTicks;
-    private boolean hasRetriedWhileFull;
+    private long cleanTicks;
+
+    /** How often a nearly full device may still retry. */
+    private int retriesLeft = UNMERGED_RETRIES_MAX;
 
     Action onTick(boolean hasReadCorruptBlob, boolean isNearlyFull) {
-        hasRetriedWhileFull &= isNearlyFull;
+        if (remainingTicks == 0 && !hasReadCorruptBlob) {
+            onCleanTick(isNearlyFull);
+            return Action.COLLECT;
+        }
+        cleanTicks = 0;
+        if (isNearlyFull) {
+            remainingTicks = 0;
+            return retriesLeft-- > 0 ? Action.RETRY : Action.FAIL;
+        }
+        retriesLeft = UNMERGED_RETRIES_MAX;
         if (remainingTicks == 0) {
-            if (!hasReadCorruptBlob) {
-                return Action.COLLECT;
-            }
-            if (hasRetriedWhileFull) {
-                return Action.FAIL;
-            }
             remainingTicks = delayTicks;
             delayTicks = Math.min(2 * delayTicks, DELAY_TICKS_MAX);
         }
-        remainingTicks = isNearlyFull ? 0 : remainingTicks - 1;
-        hasRetriedWhileFull = isNearlyFull;
-        return remainingTicks > 0 ? Action.SUSPEND : Action.RETRY;
+        return --remainingTicks > 0 ? Action.SUSPEND : Action.RETRY;
+    }
+
+    /** A retry has dropped all superseded blobs, so the next corrupt one is not repaired. */
+    void onMerged() {
+        retriesLeft = 0;
+    }
+
+    private void onCleanTick(boolean isNearlyFull) {
+        cleanTicks++;
+        if (!isNearlyFull || cleanTicks >= DELAY_TICKS_MIN) {
+            retriesLeft = UNMERGED_RETRIES_MAX;
+        }
+        if (cleanTicks >= DELAY_TICKS_MAX) {
+            delayTicks = DELAY_TICKS_MIN;
+        }
     }
 }

@@ -172,6 +172,7 @@ public final class SpaceReclaimer {
         garbage.suspend();
         if (!store.isFlushStalled()) {
             compact(null, null, options);
+            backoff.onMerged();
         }
         var _ = store.takeCorruptBlob(); // from a compaction that started before the suspension
     }

@@ -24,6 +24,7 @@ class CollectionBackoffTest {
     void aNearlyFullDeviceRetriesAtOnceAndThenFails() {
         assertThat(backoff.onTick(true, false)).isEqualTo(Action.SUSPEND);
         assertThat(backoff.onTick(false, true)).isEqualTo(Action.RETRY);
+        backoff.onMerged();
         assertThat(backoff.onTick(false, true)).isEqualTo(Action.COLLECT);
         assertThat(backoff.onTick(true, true)).isEqualTo(Action.FAIL);
     }
@@ -31,7 +32,41 @@ class CollectionBackoffTest {
     @Test
     void aDeviceThatFillsAgainGetsAnotherRetry() {
         assertThat(backoff.onTick(true, true)).isEqualTo(Action.RETRY);
+        backoff.onMerged();
         assertThat(backoff.onTick(false, false)).isEqualTo(Action.COLLECT);
         assertThat(backoff.onTick(true, true)).isEqualTo(Action.RETRY);
+    }
+
+    @Test
+    void repeatsARetryThatCouldNotMerge() {
+        for (int retry = 0; retry < 10; retry++) {
+            assertThat(backoff.onTick(true, true)).isEqualTo(Action.RETRY);
+        }
+        assertThat(backoff.onTick(true, true)).isEqualTo(Action.FAIL);
+    }
+
+    @Test
+    void aLaterCorruptBlockGetsItsOwnRetry() {
+        for (int block = 0; block < 2; block++) {
+            assertThat(backoff.onTick(true, true)).isEqualTo(Action.RETRY);
+            backoff.onMerged();
+            expect(600, true, Action.COLLECT);
+        }
+    }
+
+    @Test
+    void aLaterCorruptBlockStartsWithTheShortestDelay() {
+        for (int block = 0; block < 2; block++) {
+            assertThat(backoff.onTick(true, false)).isEqualTo(Action.SUSPEND);
+            expect(598, false, Action.SUSPEND);
+            expect(1, false, Action.RETRY);
+            expect(19_200, false, Action.COLLECT);
+        }
+    }
+
+    private void expect(int ticks, boolean isNearlyFull, Action action) {
+        for (int tick = 0; tick < ticks; tick++) {
+            assertThat(backoff.onTick(false, isNearlyFull)).isEqualTo(action);
+        }
     }
 }
