@@ -332,9 +332,11 @@ final class ChunkReclaim {
                                 from,
                                 blocks -> {
                                     gate.release(from);
-                                    if (blocks == null || blocks.hasAbsent()) {
+                                    if (blocks == null) {
                                         plan.skip(copy); // lost blocks stay in their layer
                                         next.run();
+                                    } else if (blocks.hasAbsent()) {
+                                        next.run(); // the target's blocks may be visible
                                     } else {
                                         write(plan, copy, blocks, next);
                                     }
