@@ -25,6 +25,9 @@ final class Installation implements AutoCloseable {
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
+    /** The kubelet's longest pause after a failed mount. A registration does not end it. */
+    private static final Duration MOUNT_BACKOFF_MAX = Duration.ofSeconds(122);
+
     /** Each poll starts kubectl, which takes CPU time from the guest. */
     private static final Duration POLL_PAUSE = Duration.ofSeconds(2);
 
@@ -118,9 +121,22 @@ final class Installation implements AutoCloseable {
 
     /** Waits, and meanwhile attaches and detaches volumes. */
     void await(String what, Waiting.Condition condition) throws InterruptedException {
+        await(what, TIMEOUT, condition);
+    }
+
+    /** The pod needs the plugin's start, the kubelet's next retry, and then its own start. */
+    void awaitRestartAfterBoot(Workload workload) throws InterruptedException {
+        await(
+                "pod " + workload.name() + " runs again",
+                TIMEOUT.plus(MOUNT_BACKOFF_MAX).plus(TIMEOUT),
+                workload::hasRestarted);
+    }
+
+    private void await(String what, Duration timeout, Waiting.Condition condition)
+            throws InterruptedException {
         Waiting.until(
                 what,
-                TIMEOUT,
+                timeout,
                 () -> {
                     try {
                         sidecars.syncAttachments();

@@ -258,7 +258,7 @@ class KubeletIT {
         }
         installation.node().cutPowerAndBoot();
         for (Workload writer : writers) {
-            installation.await("pod " + writer.name() + " runs again", writer::hasRestarted);
+            installation.awaitRestartAfterBoot(writer);
             assertData(writer, acknowledged.get(writer), Integer.MAX_VALUE);
         }
         awaitPaths(6, 3);
