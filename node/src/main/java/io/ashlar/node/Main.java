@@ -8,6 +8,7 @@ import io.ashlar.node.configuration.FileNames;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.logging.Logging;
+import io.ashlar.node.services.CarrierWatchdog;
 import io.ashlar.node.startup.NativeHeap;
 import io.ashlar.node.startup.NodeAssembly;
 import io.ashlar.node.startup.Umask;
@@ -43,6 +44,7 @@ public final class Main {
         try {
             NodeConfiguration configuration = ConfigurationFile.read(file(arguments));
             Logging.configure(configuration);
+            CarrierWatchdog.start();
             NativeLibraries.prepare(List.of(configuration.metadataDirectory().resolve("native")));
             node = NodeAssembly.start(configuration, reason::complete);
         } catch (OperatorException e) {

@@ -10,6 +10,7 @@ import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.logging.Logging;
 import io.ashlar.node.recovery.RecoveryStart;
 import io.ashlar.node.recovery.StoppedNode;
+import io.ashlar.node.services.CarrierWatchdog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class RecoveryMain {
         Locale.setDefault(Locale.ROOT);
         Logging.silence();
         Umask.restrictToOwner();
+        CarrierWatchdog.start();
         List<String> options = List.of(arguments).subList(3, arguments.length);
         int code = OperatorException.EXIT_START;
         try (StoppedNode node =
