@@ -2,11 +2,16 @@ package io.ashlar.node.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /** Runs in a new JVM, since a process has one scheduler for virtual threads. */
 final class CarrierWatchdogTest {
@@ -23,7 +29,8 @@ final class CarrierWatchdogTest {
     @CsvSource({"2, 64", "32, 1000"})
     void endsADeadlockInClassLoadingWithTemporaryCarriers(int carriers, int loaders)
             throws Exception {
-        assertThat(run(carriers, Deadlock.class, loaders, true)).contains("finished");
+        assertThat(run(carriers, Deadlock.class, loaders, true))
+                .contains("finished", "started temporary carriers");
     }
 
     /** Fails on a Java version that no longer needs the watchdog. */
@@ -89,6 +96,7 @@ final class CarrierWatchdogTest {
         public static void main(String[] arguments) throws Exception {
             int carriers = Runtime.getRuntime().availableProcessors();
             boolean isWatched = Boolean.parseBoolean(arguments[1]);
+            CompletableFuture<String> warning = firstWarning();
             if (isWatched) {
                 CarrierWatchdog.start();
             }
@@ -118,6 +126,23 @@ final class CarrierWatchdogTest {
                 Thread.sleep(10);
             }
             System.out.println("finished");
+            System.out.println(warning.get(30, TimeUnit.SECONDS));
+        }
+
+        private static CompletableFuture<String> firstWarning() {
+            CompletableFuture<String> warning = new CompletableFuture<>();
+            AppenderBase<ILoggingEvent> appender =
+                    new AppenderBase<>() {
+                        @Override
+                        protected void append(ILoggingEvent event) {
+                            warning.complete(event.getFormattedMessage());
+                        }
+                    };
+            appender.start();
+            Logger logger = (Logger) LoggerFactory.getLogger(CarrierWatchdog.class);
+            logger.setLevel(Level.WARN);
+            logger.addAppender(appender);
+            return warning;
         }
 
         private synchronized void holdLock() {
