@@ -90,9 +90,6 @@
     <openapi-generator.version>7.27.0</openapi-generator.version>
     <record-builder.version>52</record-builder.version>
     <spotless.version>3.11.0</spotless.version>
-    <errorprone.checks>-XepDisableAllWarnings -Xep:CheckReturnValue:OFF -Xep:MissingOverride:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:StringSplitter:OFF -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:OperatorPrecedence:ERROR -Xep:DefaultCharset:ERROR -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:FallThrough:ERROR -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin</errorprone.checks>
-    <!-- Test classes that are older than Error Prone's check of tests and do not pass it. Do not add to the list. -->
-    <errorprone.exempt>AllocationLength|CodecPropertyTest|CommandSetTest|EveryVerbIT|FakeTransport|FormerLogTest|Front|FuzzedUnits|ImagesIT|LayersTest|LogTailTest|PacedWritingTest|ParameterListFuzz|PduStreamTest|ProcessFailureIT|RatisEngineIT|RequestWriter|ReservationTest|ReserveCommandsTest|Samples|SgPersistIT|TestCuOutput|VerifyingLoadTest</errorprone.exempt>
 
     <!-- Every JVM that runs our code: what it may do, and checks that are on in tests. -->
     <ashlar.jvm.flags>--enable-native-access=ALL-UNNAMED</ashlar.jvm.flags>
@@ -269,30 +266,13 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
-          <fork>true</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <failOnWarning>true</failOnWarning>
           <compilerArgs>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
           </compilerArgs>
           <annotationProcessorPaths>
-            <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-            <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
             <path><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-processor</artifactId><version>${record-builder.version}</version></path>
           </annotationProcessorPaths>
         </configuration>
@@ -302,20 +282,39 @@
             <configuration>
               <compilerArgs combine.children="append">
                 <arg>-Xlint:all,-processing,-serial,-this-escape</arg>
-                <arg>-Xplugin:ErrorProne ${errorprone.checks} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/generated-sources/.*</arg>
               </compilerArgs>
             </configuration>
           </execution>
           <execution>
-            <!-- Tests are not null-checked: a NullPointerException there is a failed test. -->
             <id>default-testCompile</id>
             <configuration>
               <compilerArgs combine.children="append">
                 <!-- "path": a module without main code has no target/classes, which Maven puts on the path. -->
                 <arg>-Xlint:all,-processing,-serial,-this-escape,-try,-path</arg>
-                <arg>-Xplugin:ErrorProne ${errorprone.checks} -Xep:DefaultLocale:OFF -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/(${errorprone.exempt})[.]java</arg>
               </compilerArgs>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- For the scripts that run the compiler or a JVM without Maven. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>compile-classpath</id>
+            <phase>package</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration>
+              <includeScope>compile</includeScope>
+              <outputFile>${project.build.directory}/compile-classpath.txt</outputFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>test-classpath</id>
+            <phase>package</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration><outputFile>${project.build.directory}/test-classpath.txt</outputFile></configuration>
           </execution>
         </executions>
       </plugin>
@@ -361,6 +360,14 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- bin/lint-java takes the compiler's plugins from here. -->
+      <id>analysis</id>
+      <dependencies>
+        <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></dependency>
+        <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></dependency>
+      </dependencies>
     </profile>
     <profile>
       <id>coverage</id>

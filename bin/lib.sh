@@ -1,6 +1,11 @@
 # Shared by the scripts of this directory; to be sourced. Sets ROOT and, by need_jdk, JAVA_HOME.
 
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+DIST=$ROOT/cli/target/dist
+# Lists the sources of the last build, and has the time at which that began.
+BUILD_STAMP=$DIST/.built
+# For what tests download, or build from other commits. All clones share it.
+CACHE=${ASHLAR_CACHE:-${XDG_CACHE_HOME:-${HOME:-$ROOT/target}/.cache}/ashlar}
 
 die() {
     echo "$(basename "$0"): $*" >&2
@@ -38,4 +43,20 @@ need_disk() {
     local free
     free=$(free_mib "$1")
     [ "$free" -ge "$2" ] || die "$3 needs $2 MiB free on the disk of $1, there are $free: free some first"
+}
+
+# find_sources FIND-EXPRESSION...: on the files and directories from which the program is built, below ROOT
+find_sources() (
+    cd "$ROOT" && find pom.xml ./*/pom.xml ./*/src/main -regextype egrep \
+        -regex '[.]/(benchmarks|chaos-tests|simulation|system-tests|test-support)/.*' -prune -o "$@"
+)
+
+# Whether the program is built, and no source is newer. A directory's time shows that a file was deleted.
+is_built() {
+    [ -f "$BUILD_STAMP" ] && [ -z "$(find_sources -newer "$BUILD_STAMP" -print -quit)" ]
+}
+
+# is_current FILE: whether this file, such as an AOT cache, was made after the last change of a JAR. An empty file counts.
+is_current() {
+    [ -f "$1" ] && [ -z "$(find "$ROOT"/cli/target/ashlar-cli-*.jar "$DIST/lib" -name '*.jar' -newer "$1" -print -quit)" ]
 }

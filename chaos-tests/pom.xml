@@ -50,21 +50,6 @@
       <build>
         <plugins>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- For bin/chaos and bin/lint, which add the sources. -->
-                <phase>package</phase>
-                <goals><goal>build-classpath</goal></goals>
-                <configuration>
-                  <outputFile>${project.build.directory}/classpath.txt</outputFile>
-                  <regenerateFile>true</regenerateFile>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
             <executions>

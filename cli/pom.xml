@@ -47,25 +47,6 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The packages' bill of materials, with the texts of the licenses. -->
-        <groupId>org.cyclonedx</groupId>
-        <artifactId>cyclonedx-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <phase>package</phase>
-            <goals><goal>makeBom</goal></goals>
-            <configuration>
-              <projectType>application</projectType>
-              <includeProvidedScope>false</includeProvidedScope>
-              <includeLicenseText>true</includeLicenseText>
-              <outputFormat>json</outputFormat>
-              <outputDirectory>${project.build.directory}/dist</outputDirectory>
-              <skipAttach>true</skipAttach>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <!-- The manual pages, from what help tells: man -M cli/target/dist/man ashlar -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -90,4 +71,33 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The packages' bill of materials, with the texts of the licenses. -->
+      <id>bom</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals><goal>makeBom</goal></goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <includeLicenseText>true</includeLicenseText>
+                  <outputFormat>json</outputFormat>
+                  <outputDirectory>${project.build.directory}/dist</outputDirectory>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
