@@ -5,6 +5,7 @@ import io.ashlar.common.net.Proxies;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.Authenticator;
 import java.net.HttpRetryException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -27,6 +28,7 @@ record HttpSender(Proxies proxies, Trust trust) {
 
     /** Asked only for HTTPS, because a machine's CAs take long to read. */
     interface Trust {
+        /** A new factory for each call. */
         SSLSocketFactory sockets() throws DeliveryException;
     }
 
@@ -144,8 +146,13 @@ record HttpSender(Proxies proxies, Trust trust) {
         connection.setRequestProperty("User-Agent", "Ashlar");
         connection.setRequestProperty("Accept", "*/*");
         connection.setRequestProperty("Connection", "close");
+        // The JDK pools the connection all the same, unless the response repeats that header. The
+        // next message would be lost when the server closes it. A pooled connection is reused only
+        // with the same socket factory and authenticator, so each request gets a new one.
         if (connection instanceof HttpsURLConnection https) {
             https.setSSLSocketFactory(trust.sockets());
+        } else {
+            connection.setAuthenticator(new Authenticator() {});
         }
     }
 
