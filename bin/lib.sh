@@ -4,7 +4,9 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 DIST=$ROOT/cli/target/dist
 # Lists the sources of the last build, and has the time at which that began.
 BUILD_STAMP=$DIST/.built
-# For what tests download, or build from other commits. All clones share it.
+# Has the time at which the last build of all modules and tests began.
+ALL_STAMP=$DIST/.built-all
+# For the results of tests, and what they build from other commits. All clones share it.
 CACHE=${ASHLAR_CACHE:-${XDG_CACHE_HOME:-${HOME:-$ROOT/target}/.cache}/ashlar}
 
 die() {
@@ -43,6 +45,10 @@ need_disk() {
     local free
     free=$(free_mib "$1")
     [ "$free" -ge "$2" ] || die "$3 needs $2 MiB free on the disk of $1, there are $free: free some first"
+}
+
+modules() {
+    sed -n 's|.*<module>\(.*\)</module>|\1|p' "$ROOT/pom.xml"
 }
 
 # find_sources FIND-EXPRESSION...: on the files and directories from which the program is built, below ROOT

@@ -9,9 +9,12 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
@@ -19,7 +22,7 @@ import javax.tools.ToolProvider;
 final class ModuleUpdate {
     static final String SOURCES = "src/main/java";
 
-    /** Maven must run the annotation processors for a source that mentions one of these. */
+    /** A source that mentions one of these is input to an annotation processor, or part of one. */
     private static final List<String> PROCESSED = List.of("io.ashlar.codegen", "RecordBuilder");
 
     /** Those of the compiler plugin in the root pom. */
@@ -39,15 +42,18 @@ final class ModuleUpdate {
     private final List<Path> sources;
     private final Path classes;
     private final Path output;
+    private final Path libraries;
 
     /**
      * @param output an empty directory for the new class files
+     * @param libraries the directory to which the last complete build copied the modules' JARs
      */
-    ModuleUpdate(Path module, List<Path> sources, Path output) {
+    ModuleUpdate(Path module, List<Path> sources, Path output, Path libraries) {
         this.module = module;
         this.sources = List.copyOf(sources);
         this.classes = module.resolve("target/classes");
         this.output = output;
+        this.libraries = libraries;
     }
 
     /**
@@ -56,14 +62,17 @@ final class ModuleUpdate {
      * @return why the result cannot replace the module's classes, if so
      */
     Optional<String> compile() throws IOException {
-        Path libraries = module.resolve("target/compile-classpath.txt");
-        if (!Files.exists(libraries) || jar().isEmpty()) {
+        Path classPath = module.resolve("target/compile-classpath.txt");
+        if (!Files.exists(classPath) || jar().isEmpty()) {
             return Optional.of(module.getFileName() + " is not built");
+        }
+        if (isPartlyRebuilt(jar().orElseThrow())) {
+            return Optional.of(module.getFileName() + " was built without the modules that use it");
         }
         List<String> arguments = new ArrayList<>(OPTIONS);
         arguments.addAll(List.of("-d", output.toString(), "-classpath"));
         arguments.add(
-                (classes + File.pathSeparator + Files.readString(libraries)).replaceAll(":$", ""));
+                (classes + File.pathSeparator + Files.readString(classPath)).replaceAll(":$", ""));
         for (Path source : sources) {
             if (PROCESSED.stream().anyMatch(Files.readString(source)::contains)) {
                 return Optional.of("code is generated from " + source.getFileName());
@@ -81,12 +90,21 @@ final class ModuleUpdate {
                 : Optional.of("a declaration in " + module.getFileName() + " has changed");
     }
 
-    /**
-     * Replaces the class files, in the module's directory and in its JAR.
-     *
-     * @return the JAR
-     */
-    Path apply() throws IOException {
+    /** Whether the classes may differ from those against which other modules were compiled. */
+    private boolean isPartlyRebuilt(Path jar) throws IOException {
+        Path copy = libraries.resolve(jar.getFileName());
+        FileTime packaged = Files.getLastModifiedTime(jar);
+        BiPredicate<Path, BasicFileAttributes> isNewer =
+                (_, file) ->
+                        file.isRegularFile() && file.lastModifiedTime().compareTo(packaged) > 0;
+        try (Stream<Path> newer = Files.find(classes, Integer.MAX_VALUE, isNewer)) {
+            return newer.findAny().isPresent()
+                    || (Files.exists(copy) && Files.mismatch(jar, copy) >= 0);
+        }
+    }
+
+    /** Replaces the class files: in the module's directory, in its JAR, and in the copy of that. */
+    void apply() throws IOException {
         Path jar = jar().orElseThrow();
         try (FileSystem archive = FileSystems.newFileSystem(jar)) {
             for (Path old : oldClassFiles()) {
@@ -99,7 +117,10 @@ final class ModuleUpdate {
                 Files.copy(compiled, classes.resolve(name), StandardCopyOption.REPLACE_EXISTING);
             }
         }
-        return jar;
+        Path copy = libraries.resolve(jar.getFileName());
+        if (Files.exists(copy)) { // gets a new inode, so running nodes keep the old file
+            Files.copy(jar, copy, StandardCopyOption.REPLACE_EXISTING);
+        }
     }
 
     private Optional<Path> jar() throws IOException {

@@ -3,7 +3,6 @@ package io.ashlar.codegen.recompile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +45,8 @@ public final class Recompile {
         List<ModuleUpdate> updates = new ArrayList<>();
         for (Map.Entry<Path, List<Path>> module : byModule.entrySet()) {
             Path output = Files.createTempDirectory(scratch, "classes");
-            ModuleUpdate update = new ModuleUpdate(module.getKey(), module.getValue(), output);
+            ModuleUpdate update =
+                    new ModuleUpdate(module.getKey(), module.getValue(), output, libraries);
             Optional<String> refusal = update.compile();
             if (refusal.isPresent()) {
                 return refusal;
@@ -54,11 +54,7 @@ public final class Recompile {
             updates.add(update);
         }
         for (ModuleUpdate update : updates) {
-            Path jar = update.apply();
-            Path copy = libraries.resolve(jar.getFileName());
-            if (Files.exists(copy)) { // gets a new inode, so running nodes keep the old file
-                Files.copy(jar, copy, StandardCopyOption.REPLACE_EXISTING);
-            }
+            update.apply();
         }
         return Optional.empty();
     }

@@ -7,6 +7,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.jar.JarFile;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compiling single files never leaves a class that a full build would have changed. */
 class RecompileTest {
@@ -156,6 +158,22 @@ class RecompileTest {
         assertThat(recompile(source, other)).contains("a declaration in two has changed");
 
         assertThat(answer(jar)).isEqualTo("old");
+    }
+
+    /** Maven has compiled the changed constant into this module, but not into its users. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aModuleThatMavenBuiltAloneIsLeftToMaven(boolean isPackaged) throws Exception {
+        edit(source, "LIMIT = 1", "LIMIT = 2");
+        Path built = root.resolve("one/target").resolve(jar.getFileName());
+        String classes = root.resolve("one/target/classes").toString();
+        Files.setLastModifiedTime(built, FileTime.fromMillis(0));
+        run("javac", "-g", "-parameters", "-proc:none", "-d", classes, source.toString());
+        if (isPackaged) {
+            run("jar", "-cf", built.toString(), "-C", classes, ".");
+        }
+
+        assertThat(recompile(source)).contains("one was built without the modules that use it");
     }
 
     @Test
