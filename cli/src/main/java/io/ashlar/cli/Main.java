@@ -69,7 +69,8 @@ import picocli.CommandLine.Spec;
             "  1  failure; the reason is on standard error",
             "  2  invalid command line",
             "  3  no node responds"
-        })
+        },
+        addMethodSubcommands = false)
 public final class Main implements Runnable {
     private static final Set<String> TELLS_OF_ALL = Set.of("help", "completion");
 
@@ -131,11 +132,10 @@ public final class Main implements Runnable {
      */
     static CommandLine commandLine(String... words) {
         CommandLine line = new CommandLine(new Main());
-        String first = words.length == 0 ? "" : words[0];
-        if (GROUPS.containsKey(first)) {
-            line.addSubcommand(first, GROUPS.get(first));
-        } else if (!line.getSubcommands().containsKey(first) || TELLS_OF_ALL.contains(first)) {
-            GROUPS.forEach(line::addSubcommand);
+        List<String> named = List.of(words);
+        if (!named.equals(List.of("--version"))) {
+            boolean needsAll = !named.isEmpty() && TELLS_OF_ALL.contains(named.getFirst());
+            Subcommands.addTo(line, GROUPS, needsAll ? List.of() : named);
         }
         line.setCaseInsensitiveEnumValuesAllowed(true)
                 .registerConverter(SnapshotName.class, new SnapshotName.Converter())

@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Manage the cluster lock, which stops a stolen token from destroying data.",
             "It delays changes that weaken schedules, backup policies, repositories or itself. See also 'ashlar snapshot lock'."
-        })
+        },
+        addMethodSubcommands = false)
 public final class LockCommand {
 
     @Command(name = "show", description = "Show the cluster lock, and the changes that it delays.")

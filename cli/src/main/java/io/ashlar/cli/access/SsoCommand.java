@@ -21,7 +21,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ashlar sso}. */
-@Command(name = "sso", description = "Let people sign in through an OpenID Connect provider.")
+@Command(
+        name = "sso",
+        description = "Let people sign in through an OpenID Connect provider.",
+        addMethodSubcommands = false)
 public final class SsoCommand {
     private static final Pattern GRANT = Pattern.compile("(.+)=(admin|operator|viewer)(?::(.+))?");
 

@@ -24,7 +24,8 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
         name = "backup",
         description = "Back up volumes to S3 or a directory, and restore them.",
-        subcommands = {RepositoryCommand.class, PolicyCommand.class, ExtractCommand.class})
+        subcommands = {RepositoryCommand.class, PolicyCommand.class, ExtractCommand.class},
+        addMethodSubcommands = false)
 public final class BackupCommand {
     @Command(name = "run", description = "Start a backup now.")
     void run(

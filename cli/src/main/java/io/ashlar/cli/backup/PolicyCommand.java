@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "policy",
         description =
-                "Say which volumes are backed up together, how often, and which backups are kept.")
+                "Say which volumes are backed up together, how often, and which backups are kept.",
+        addMethodSubcommands = false)
 final class PolicyCommand {
 
     /** The settings of a policy; one that is absent stays as it is. */

@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "cluster",
         description = "Set up or secure a cluster; show and change its settings.",
-        subcommands = {InitCommand.class, SecureCommand.class})
+        subcommands = {InitCommand.class, SecureCommand.class},
+        addMethodSubcommands = false)
 public final class ClusterCommand {
     @Command(name = "show", description = "Show the settings.")
     void show(@Mixin Connection connection) {

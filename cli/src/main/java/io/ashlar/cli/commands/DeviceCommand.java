@@ -20,7 +20,10 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /** {@code ashlar device}. */
-@Command(name = "device", description = "Drain devices, set their class, and replace failed ones.")
+@Command(
+        name = "device",
+        description = "Drain devices, set their class, and replace failed ones.",
+        addMethodSubcommands = false)
 public final class DeviceCommand {
     private static final String DEVICE_HELP = "The device's id, as shown by 'ashlar node show'.";
 

@@ -22,7 +22,8 @@ import picocli.CommandLine.Parameters;
             "Exit codes: 0 OK, 1 warning, 2 critical, 3 unknown. Muted and informational conditions"
                     + " count as OK."
         },
-        exitCodeOnInvalidInput = HealthCommand.EXIT_UNKNOWN)
+        exitCodeOnInvalidInput = HealthCommand.EXIT_UNKNOWN,
+        addMethodSubcommands = false)
 public final class HealthCommand implements Callable<Integer> {
     static final int EXIT_UNKNOWN = CliException.EXIT_UNREACHABLE;
 

@@ -22,7 +22,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** {@code ashlar host}. */
 @Command(
         name = "host",
-        description = "Create, list, show, fence and delete hosts, and set their secrets and keys.")
+        description = "Create, list, show, fence and delete hosts, and set their secrets and keys.",
+        addMethodSubcommands = false)
 public final class HostCommand {
 
     /** The option of the commands that can lock a host out of a protocol. */

@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
             "Create, list, show and delete host groups, and manage their members.",
             "All hosts of a group see the volumes mapped with 'ashlar volume map --group', under"
                     + " the same LUNs; each may also have its own mappings."
-        })
+        },
+        addMethodSubcommands = false)
 public final class HostGroupCommand {
 
     @Command(name = "create", description = "Create a host group.")

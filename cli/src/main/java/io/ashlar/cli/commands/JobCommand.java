@@ -15,7 +15,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ashlar job}. */
-@Command(name = "job", description = "List, show, pause, resume and cancel long-running jobs.")
+@Command(
+        name = "job",
+        description = "List, show, pause, resume and cancel long-running jobs.",
+        addMethodSubcommands = false)
 public final class JobCommand {
     @Command(name = "list", description = "List open jobs and, with --all, recently ended ones.")
     void list(

@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
 /** {@code ashlar key}. */
 @Command(
         name = "key",
-        description = "Create, list and rotate the cluster keys, on which all encryption depends.")
+        description = "Create, list and rotate the cluster keys, on which all encryption depends.",
+        addMethodSubcommands = false)
 public final class KeyCommand {
 
     @Command(

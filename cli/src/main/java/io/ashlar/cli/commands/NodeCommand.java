@@ -28,7 +28,8 @@ import picocli.CommandLine.Parameters;
             RejoinCommand.class,
             EnrollCommand.class,
             RunCommand.class
-        })
+        },
+        addMethodSubcommands = false)
 public final class NodeCommand {
     @Command(
             name = "token",

@@ -18,7 +18,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ashlar notify}. */
-@Command(name = "notify", description = "Send changes in health to e-mail addresses and webhooks.")
+@Command(
+        name = "notify",
+        description = "Send changes in health to e-mail addresses and webhooks.",
+        addMethodSubcommands = false)
 public final class NotifyCommand {
 
     /** The kinds of webhooks other than JSON. */

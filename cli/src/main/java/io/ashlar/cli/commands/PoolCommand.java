@@ -20,7 +20,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ashlar pool}. */
-@Command(name = "pool", description = "Create, show, change and delete pools of placement groups.")
+@Command(
+        name = "pool",
+        description = "Create, show, change and delete pools of placement groups.",
+        addMethodSubcommands = false)
 public final class PoolCommand {
     private static final String IN_SYNC_MIN =
             "Minimum number of in-sync replicas to accept writes; default: one less than --replicas, and at least 1; in two sites, half.";

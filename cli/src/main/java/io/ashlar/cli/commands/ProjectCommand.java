@@ -27,7 +27,8 @@ import tools.jackson.databind.node.MissingNode;
         description = {
             "Manage projects, which have their own volumes, hosts, tokens and quotas.",
             "Other tokens name a project's volumes, host groups and schedules as PROJECT:NAME. 'ashlar token create --project' makes a token that sees only the project."
-        })
+        },
+        addMethodSubcommands = false)
 public final class ProjectCommand {
     private static final String UNLIMITED = "unlimited";
 

@@ -25,7 +25,8 @@ import tools.jackson.databind.JsonNode;
 @Command(
         name = "recovery",
         description = "Back up the control state, and recover from a lost majority of the voters.",
-        subcommands = {SurveyCommand.class, RecoveryStartCommand.class})
+        subcommands = {SurveyCommand.class, RecoveryStartCommand.class},
+        addMethodSubcommands = false)
 public final class RecoveryCommand {
 
     @Command(

@@ -22,7 +22,8 @@ import picocli.CommandLine.Parameters;
             "Take snapshots automatically, and delete old ones.",
             "A volume can be in several schedules, for example an hourly and a daily one. Rename"
                     + " or protect a snapshot to keep it longer."
-        })
+        },
+        addMethodSubcommands = false)
 final class ScheduleCommand {
 
     @Command(

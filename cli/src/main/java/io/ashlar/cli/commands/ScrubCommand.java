@@ -14,7 +14,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ashlar scrub}. */
-@Command(name = "scrub", description = "Compare the replicas of all data, and repair corruption.")
+@Command(
+        name = "scrub",
+        description = "Compare the replicas of all data, and repair corruption.",
+        addMethodSubcommands = false)
 public final class ScrubCommand {
     @Command(
             name = "start",

@@ -26,7 +26,8 @@ import tools.jackson.databind.node.ObjectNode;
         description = {
             "Take point-in-time snapshots of volumes, and roll back to them.",
             "A snapshot uses no space until hosts overwrite its data."
-        })
+        },
+        addMethodSubcommands = false)
 public final class SnapshotCommand {
     private static final String LABEL = "VOLUME@SNAPSHOT";
 

@@ -17,7 +17,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ashlar token}. */
-@Command(name = "token", description = "Manage the API tokens and join tokens of a secure cluster.")
+@Command(
+        name = "token",
+        description = "Manage the API tokens and join tokens of a secure cluster.",
+        addMethodSubcommands = false)
 public final class TokenCommand {
 
     enum Role {

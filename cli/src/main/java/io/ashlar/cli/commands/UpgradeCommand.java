@@ -13,7 +13,8 @@ import picocli.CommandLine.Mixin;
 /** {@code ashlar upgrade}. */
 @Command(
         name = "upgrade",
-        description = "Show the nodes' versions, and finalize a rolling upgrade.")
+        description = "Show the nodes' versions, and finalize a rolling upgrade.",
+        addMethodSubcommands = false)
 public final class UpgradeCommand {
 
     @Command(

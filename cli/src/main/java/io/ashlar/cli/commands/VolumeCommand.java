@@ -34,7 +34,8 @@ import tools.jackson.databind.node.ObjectNode;
             ExportCommand.class,
             ImportCommand.class,
             LiveImportCommand.class
-        })
+        },
+        addMethodSubcommands = false)
 public final class VolumeCommand {
 
     @Command(name = "create", description = "Create a volume.")

@@ -31,7 +31,8 @@ import picocli.CommandLine.ScopeType;
         description = {
             "Start a development cluster on this machine, with a volume 'demo' to attach.",
             "It runs until Ctrl-C, and keeps its data across restarts."
-        })
+        },
+        addMethodSubcommands = false)
 public final class DevCommand implements Runnable {
     private static final String UNCOMPRESSED = "none";
     private static final Path DIRECTORY_DEFAULT = Path.of(".ashlar-dev");

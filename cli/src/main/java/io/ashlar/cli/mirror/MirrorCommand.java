@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "mirror",
         description = "Mirror volumes to a second cluster, and fail over to it.",
-        subcommands = PeerCommand.class)
+        subcommands = PeerCommand.class,
+        addMethodSubcommands = false)
 public final class MirrorCommand {
 
     /** The settings of a mirror; one that is absent stays as it is. */

@@ -14,7 +14,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ashlar mirror peer}. */
-@Command(name = "peer", description = "Pair this cluster with others.")
+@Command(
+        name = "peer",
+        description = "Pair this cluster with others.",
+        addMethodSubcommands = false)
 final class PeerCommand {
     private static final String NAME = "Your name for the other cluster.";
 
