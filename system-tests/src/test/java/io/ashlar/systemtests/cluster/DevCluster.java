@@ -155,16 +155,39 @@ public final class DevCluster implements AutoCloseable {
         }
     }
 
-    /** Stops it and removes its data. */
+    /** Kills it and removes its data. */
     public void destroy() throws IOException, InterruptedException {
         if (!Files.isDirectory(directory)) {
             return;
         }
-        dev(START_TIMEOUT, "stop"); // which may be the first to make the nodes' cache
+        killAll();
+        dev(START_TIMEOUT, "stop"); // waits until the processes are gone
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
+        }
+    }
+
+    /** A graceful shutdown would take seconds, for data that is deleted next. */
+    private void killAll() throws IOException {
+        for (int node = 1; Files.exists(directory.resolve("node" + node + "/pid")); node++) {
+            String configuration = directory.resolve("node" + node + "/node.yaml").toString();
+            long pid = pid(node);
+            if (commandLine(pid).contains(configuration)) { // or else the id was reused
+                ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
+            }
+        }
+    }
+
+    /** Empty if the process has exited. {@link ProcessHandle#info} cuts it off after a page. */
+    private static String commandLine(long pid) {
+        try {
+            return new String(
+                    Files.readAllBytes(Path.of("/proc/" + pid + "/cmdline")),
+                    StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            return "";
         }
     }
 

@@ -52,7 +52,7 @@ public final class Program {
             throws IOException, InterruptedException {
         Path output = Files.createTempFile("program", ".out");
         Path errors = Files.createTempFile("program", ".err");
-        try {
+        try (var _ = Phases.begin(Phases.of(command))) {
             Process process = start(environment, command, output, errors);
             if (!process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 end(process);

@@ -34,6 +34,14 @@ public final class Waiting {
     public static void until(
             String what, Duration timeout, Condition condition, Diagnosis diagnosis)
             throws InterruptedException {
+        try (var _ = Phases.begin("waiting: " + what.replaceAll("[0-9]+", "N"))) {
+            poll(what, timeout, condition, diagnosis);
+        }
+    }
+
+    private static void poll(
+            String what, Duration timeout, Condition condition, Diagnosis diagnosis)
+            throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         Exception last = null;
         while (true) {
