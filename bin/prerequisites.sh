@@ -24,8 +24,10 @@ declare -A SUITE_PACKAGES=(
 # Packages that would start a service of the same name. Tests start their own servers.
 MASKED_SERVICES=(prometheus)
 
-# The arguments of bin/test.
-TEST_ARGUMENTS=("$@")
+declare -A LINTER_PACKAGES=(
+    [ansible-lint]=ansible-lint [javascript]=npm [perl]=libperl-critic-perl [python]="flake8 mypy"
+    [shellcheck]=shellcheck [yamllint]=yamllint
+)
 
 # The tags of the tests that cannot run here.
 UNMET_TAGS=()
@@ -36,15 +38,20 @@ is_available() {
     dpkg-query -W -f '${db:Status-Status}' "$1" 2> /dev/null | grep -qx installed
 }
 
-# The source files of the tests that -Dit.test names.
+# test_sources CLASS[#METHOD][,...]
+test_sources() {
+    local names name
+    IFS=, read -ra names <<< "$1"
+    for name in "${names[@]%%#*}"; do
+        find ./{*,integrations/*}/src/test -name "${name##*.}.java"
+    done
+}
+
+# The source files of the tests that -Dit.test names in OPTIONS.
 named_tests() {
-    local argument names name
-    for argument in "${TEST_ARGUMENTS[@]}"; do
-        [[ $argument = -Dit.test=* ]] || continue
-        IFS=, read -ra names <<< "${argument#*=}"
-        for name in "${names[@]%%#*}"; do
-            find ./*/src/test -name "${name##*.}.java"
-        done
+    local argument
+    for argument in "${OPTIONS[@]}"; do
+        [[ $argument != -Dit.test=* ]] || test_sources "${argument#*=}"
     done
 }
 
@@ -87,6 +94,11 @@ install_packages() {
     "${apt[@]}" update > /dev/null && "${apt[@]}" install --no-install-recommends "$@" > /dev/null
 }
 
+need_python() {
+    command -v python3 > /dev/null || install_packages python3 || true
+    python3 -c 'import tomllib' 2> /dev/null || die "bin/test needs Python 3.11 or later: apt-get install python3"
+}
+
 # Whether a suite has yet to install its programs from conda-forge.
 needs_micromamba() {
     [[ " ${SUITES[*]} " = *" backup "* && ! (-x target/seaweedfs/bin/weed && -x target/minio/bin/minio) ]] \
@@ -114,6 +126,14 @@ check_prerequisites() {
 # skip WHAT: adds a line to the list that bin/test prints at its end
 skip() {
     echo "$1" >> "$SKIPPED"
+}
+
+# has_linter NAME: otherwise it is listed as skipped
+has_linter() {
+    local package
+    for package in ${LINTER_PACKAGES[$1]:-}; do
+        is_available "$package" || { skip "the linter '$1' (needs $package)"; return 1; }
+    done
 }
 
 # list_unmet FILE-PATTERN: lists the test classes that have a tag in UNMET_TAGS as skipped
