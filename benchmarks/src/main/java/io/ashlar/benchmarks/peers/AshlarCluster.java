@@ -97,6 +97,10 @@ final class AshlarCluster {
         this.program = build.resolve("bin/ashlar").toString();
         this.directory = place.directory().resolve("ashlar" + slot);
         place.atEnd(this::stop);
+        // In trees without this script, 'ashlar dev' trains the cache, which only small heaps use.
+        if (Files.exists(build.resolve("bin/build")) && !options.containsAll(SERVER_HEAP)) {
+            place.run(START_LIMIT, build.resolve("bin/build"), "--caches");
+        }
         if (!security.isEmpty()) {
             configure(security);
         }
