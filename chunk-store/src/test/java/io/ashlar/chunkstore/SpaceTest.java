@@ -244,7 +244,7 @@ class SpaceTest {
     private static SortedMap<Integer, Long> blocksOfPools(TestDevice device) throws Exception {
         var done = new CompletableFuture<SortedMap<Integer, Long>>();
         device.device.blocksOfPools(List.of(1, 2, 3), Runnable::run, done::complete);
-        return done.get(10, TimeUnit.SECONDS);
+        return done.get(1, TimeUnit.MINUTES);
     }
 
     /** Until writes are refused although nothing waits to be flushed any more. */

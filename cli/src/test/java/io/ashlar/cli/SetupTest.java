@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code cluster init}, {@code node join} and {@code node run}, with the node's own checks. */
 class SetupTest {
     private static final int OFFSET = 12_400;
-    private static final String NETWORK = "127.0.41.";
+    private static final String NETWORK = Loopback.NETWORK;
     private static final String VOTERS = NETWORK + "1," + NETWORK + "2," + NETWORK + "3";
 
     private record Result(int exitCode, String output, String errors) {}
@@ -176,9 +176,9 @@ class SetupTest {
                         "0::1");
         assertThat(result.output())
                 .contains(
-                        "iscsi: [\"127.0.41.1:15660\", \"[::1]:15660\"]",
-                        "nvme: [\"127.0.41.1:16820\", \"[::1]:16820\"]",
-                        "nvmeDiscovery: [\"127.0.41.1:20409\", \"[::1]:20409\"]");
+                        "iscsi: [\"" + NETWORK + "1:15660\", \"[::1]:15660\"]",
+                        "nvme: [\"" + NETWORK + "1:16820\", \"[::1]:16820\"]",
+                        "nvmeDiscovery: [\"" + NETWORK + "1:20409\", \"[::1]:20409\"]");
     }
 
     @Test

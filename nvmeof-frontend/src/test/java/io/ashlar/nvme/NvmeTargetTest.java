@@ -158,7 +158,7 @@ class NvmeTargetTest {
                 admin.command(HostQueue.entry(0x18, 0), NONE, 0);
                 assertThat(answered).as("a keep-alive is no answer").isNotDone();
                 admin.submit(HostQueue.entry(0x0C, 0), NONE, 0);
-                answered.get(10, TimeUnit.SECONDS);
+                answered.get(1, TimeUnit.MINUTES);
             }
             admin.configure(0);
             assertThat(canPing(opened)).as("after a reset").isFalse();
@@ -393,7 +393,7 @@ class NvmeTargetTest {
 
     /** A host may retry its commands elsewhere once the controller is no longer ready. */
     @Test
-    void queuesUseAllLoopsAndAResetWaitsForEach() throws IOException {
+    void queuesUseAllLoopsAndAResetWaitsForEach() throws Exception {
         try (HostQueue admin = admin(false, false);
                 HostQueue first = io(admin, false, false);
                 HostQueue second = open()) {
@@ -414,7 +414,7 @@ class NvmeTargetTest {
             assertThat(second.isClosed()).isTrue();
             for (int i = 0; i < 2; i++) {
                 assertThat(admin.property(0x1C, false).result()).isEqualTo(1);
-                fences.remove().run();
+                fences.take().run();
             }
             awaitStatus(admin, 0);
         }

@@ -2,6 +2,7 @@ package io.ashlar.cli.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.cli.Loopback;
 import io.ashlar.cli.check.Finding.Code;
 import io.ashlar.cli.check.Peer.State;
 import io.ashlar.cli.common.NodePort;
@@ -37,7 +38,7 @@ class JointCheckTest {
     }
 
     private static InetAddress address(int server) {
-        return InetAddress.ofLiteral("127.0.91." + server);
+        return InetAddress.ofLiteral(Loopback.NETWORK + server);
     }
 
     private List<Peer> check(int server, int servers, boolean isConfigured, Duration wait) {
@@ -117,7 +118,7 @@ class JointCheckTest {
                                     .run();
                         });
         Peer.Link fabric = all.getFirst().getFirst().ports().getLast();
-        assertThat(fabric.address()).isEqualTo("127.0.91.12:" + checkPort);
+        assertThat(fabric.address()).isEqualTo(Loopback.NETWORK + "12:" + checkPort);
         assertThat(fabric.state()).isEqualTo(State.OK);
     }
 

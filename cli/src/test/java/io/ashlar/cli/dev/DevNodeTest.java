@@ -3,6 +3,7 @@ package io.ashlar.cli.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.cli.Loopback;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.node.configuration.ConfigurationFile;
 import java.io.IOException;
@@ -19,8 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 class DevNodeTest {
     @TempDir Path directory;
 
+    private static final String NETWORK = Loopback.NETWORK;
     private static final DevSettings SETTINGS =
-            new DevSettings(DevSettings.VERSION, new UUID(1, 2), 3, 1, "127.0.0.1", 1000, 1, "");
+            new DevSettings(DevSettings.VERSION, new UUID(1, 2), 3, 1, NETWORK + 1, 1000, 1, "");
 
     /** Protects every other process: an id that was given away again gets no signal. */
     @Test
@@ -72,7 +74,7 @@ class DevNodeTest {
     @Test
     void leavesNvmeOutIfItsPortIsTaken() throws Exception {
         DevNode node = new DevNode(SETTINGS, directory, 2);
-        try (var taken = new ServerSocket(9009, 1, InetAddress.ofLiteral("127.0.0.2"))) {
+        try (var taken = new ServerSocket(9009, 1, InetAddress.ofLiteral(NETWORK + 2))) {
             node.prepare(true);
         }
         assertThat(directory.resolve("node2/node.yaml"))
@@ -194,7 +196,7 @@ class DevNodeTest {
                 io.ashlar.node.configuration.ConfigurationFile.read(
                         directory.resolve("node2/node.yaml"));
         assertThat(read.cluster()).isEqualTo(new UUID(1, 2));
-        assertThat(read.addresses().iscsi()).singleElement().hasToString("127.0.0.2:4260");
+        assertThat(read.addresses().iscsi()).singleElement().hasToString(NETWORK + "2:4260");
         assertThat(read.voters()).hasSize(3);
         assertThat(read.log().file()).isEqualTo(node.log());
     }

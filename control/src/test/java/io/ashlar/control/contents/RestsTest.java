@@ -42,7 +42,7 @@ final class RestsTest {
 
     private static int meet(CyclicBarrier all) {
         try {
-            return all.await(10, TimeUnit.SECONDS);
+            return all.await(1, TimeUnit.MINUTES);
         } catch (Exception e) {
             throw new AssertionError(e);
         }

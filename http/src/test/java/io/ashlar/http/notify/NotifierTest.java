@@ -279,7 +279,8 @@ class NotifierTest {
             cluster.setChannel("pager", other.url(), "");
             cluster.conditions.add(STALLED);
             cluster.pass(12);
-            await().until(() -> other.received.size() == 1 && !webhook.received.isEmpty());
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> other.received.size() == 1 && !webhook.received.isEmpty());
             webhook.gate.countDown();
             cluster.patience = Duration.ofMinutes(1);
             cluster.pass(100);

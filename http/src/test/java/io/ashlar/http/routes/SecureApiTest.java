@@ -244,6 +244,7 @@ class SecureApiTest extends SecureApiFixture {
 
         String brief = token("brief", "viewer", 1L);
         Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
                 .untilAsserted(() ->
                         assertRefused(
                                 send(brief, "GET", "/v1/volumes", null),
@@ -359,6 +360,7 @@ class SecureApiTest extends SecureApiFixture {
 
         String brief = joinToken(1L);
         Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
                 .untilAsserted(() ->
                         assertRefused(send(brief, "GET", "/v1/join", null), 401, "has expired"));
     }

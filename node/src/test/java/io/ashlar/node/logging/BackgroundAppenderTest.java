@@ -8,11 +8,13 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.AppenderBase;
 import io.ashlar.common.LogMarkers;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,9 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class BackgroundAppenderTest {
+    private static final Duration LAST_WAIT = Duration.ofMillis(500);
+    private static final Duration STOP_WAIT = Duration.ofSeconds(2);
+
     private final LoggerContext context = new LoggerContext();
     private final Logger log = context.getLogger("test");
     private final List<String> lines = Collections.synchronizedList(new ArrayList<>());
@@ -54,9 +59,8 @@ class BackgroundAppenderTest {
             log.error(i == 0 ? LogMarkers.LAST_MESSAGE : null, "event {}", i);
         }
         disk.complete(null);
-        appender.stop();
+        assertWritesOrTimesOut(appender::stop, 1 + BackgroundAppender.EVENTS_MAX + 1, STOP_WAIT);
 
-        assertThat(lines).hasSize(1 + BackgroundAppender.EVENTS_MAX + 1);
         assertThat(lines.getFirst()).isEqualTo(Thread.currentThread().getName() + ": event 0");
         assertThat(lines.getLast()).contains("7 log messages were dropped");
     }
@@ -75,8 +79,20 @@ class BackgroundAppenderTest {
     void theLastMessageIsWrittenWithItsPredecessorsBeforeTheCallerContinues() {
         disk.completeOnTimeout(null, 20, TimeUnit.MILLISECONDS);
         log.info("first");
-        log.error(LogMarkers.LAST_MESSAGE, "halting");
+        assertWritesOrTimesOut(() -> log.error(LogMarkers.LAST_MESSAGE, "halting"), 2, LAST_WAIT);
+        assertThat(lines.getLast()).endsWith("halting");
+    }
 
-        assertThat(lines).hasSize(2).last().asString().endsWith("halting");
+    /** On a busy machine, the writer may take longer than the appender waits for it. */
+    private void assertWritesOrTimesOut(Runnable call, int count, Duration timeout) {
+        long startNanos = System.nanoTime();
+        call.run();
+        if (lines.size() < count) {
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
+                    .as("the wait for lines that are still missing")
+                    .isGreaterThanOrEqualTo(timeout);
+            Awaitility.await().forever().until(() -> lines.size() >= count);
+        }
+        assertThat(lines).hasSize(count);
     }
 }

@@ -73,9 +73,9 @@ final class DataProbeTest {
                 probe(peer, one);
                 await(() -> reception(one).silentNanos() > SILENT_NANOS);
 
+                long writtenNanos = System.nanoTime();
                 peer.write(new byte[1]);
-
-                await(() -> reception(one).silentNanos() < SILENT_NANOS);
+                await(() -> reception(one).silentNanos() <= System.nanoTime() - writtenNanos);
             }
         }
     }

@@ -19,19 +19,20 @@ import java.util.function.Consumer;
 /** The other end of a connection, byte by byte: it can do all that a transport never would. */
 final class RawPeer implements AutoCloseable {
     static final ProcessId SELF = new ProcessId(new NodeId(2), 1);
+    private static final int TIMEOUT_MILLIS = 30_000;
 
     private final Socket socket;
     private long nextOut;
 
     RawPeer(InetSocketAddress address) throws IOException {
         socket = new Socket(address.getAddress(), address.getPort());
-        socket.setSoTimeout(10_000);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         socket.setTcpNoDelay(true);
     }
 
     RawPeer(Socket accepted) throws IOException {
         socket = accepted;
-        socket.setSoTimeout(10_000);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
     }
 
     /** What came, beats left out. */

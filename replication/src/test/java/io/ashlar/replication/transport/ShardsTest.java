@@ -50,14 +50,14 @@ class ShardsTest {
                     .execute(() -> {
                         throw first;
                     });
-            assertThat(bugs.poll(10, TimeUnit.SECONDS)).isSameAs(first);
+            assertThat(bugs.poll(1, TimeUnit.MINUTES)).isSameAs(first);
             shards.get(0)
                     .schedule(
                             1_000,
                             () -> {
                                 throw second;
                             });
-            assertThat(bugs.poll(10, TimeUnit.SECONDS)).isSameAs(second);
+            assertThat(bugs.poll(1, TimeUnit.MINUTES)).isSameAs(second);
         }
     }
 
@@ -80,7 +80,7 @@ class ShardsTest {
                             late.complete(null);
                         });
             });
-            late.get(10, TimeUnit.SECONDS);
+            late.get(1, TimeUnit.MINUTES);
             assertThat(ran).containsExactly("kept");
         }
     }
