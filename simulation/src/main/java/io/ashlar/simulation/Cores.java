@@ -6,6 +6,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -13,7 +14,7 @@ import java.util.function.Function;
  * Does independent work on all cores: each piece in one thread, results in the order of the pieces.
  */
 public final class Cores {
-    private static final int AHEAD_PER_THREAD = 4;
+    private static final int UNFINISHED_PER_THREAD = 2;
 
     private Cores() {}
 
@@ -27,13 +28,26 @@ public final class Cores {
         int threads = Runtime.getRuntime().availableProcessors();
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
-            ArrayDeque<Future<R>> running = new ArrayDeque<>();
-            while (pieces.hasNext() || !running.isEmpty()) {
-                while (pieces.hasNext() && running.size() < threads * AHEAD_PER_THREAD) {
-                    T piece = pieces.next();
-                    running.add(pool.submit(() -> work.apply(piece)));
+            // Finished pieces do not count, so a long one does not leave the other threads idle.
+            Semaphore permits = new Semaphore(threads * UNFINISHED_PER_THREAD);
+            ArrayDeque<Future<R>> submitted = new ArrayDeque<>();
+            while (pieces.hasNext()) {
+                T piece = pieces.next();
+                permits.acquire();
+                submitted.add(
+                        pool.submit(() -> {
+                            try {
+                                return work.apply(piece);
+                            } finally {
+                                permits.release();
+                            }
+                        }));
+                while (!submitted.isEmpty() && submitted.element().isDone()) {
+                    results.accept(submitted.remove().get());
                 }
-                results.accept(running.remove().get());
+            }
+            for (Future<R> rest : submitted) {
+                results.accept(rest.get());
             }
         } catch (ExecutionException e) {
             throw e.getCause() instanceof Error error ? error : new AssertionError(e.getCause());

@@ -30,7 +30,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The invariants of docs/protocol.md that can be seen while the cluster runs. */
@@ -445,12 +444,12 @@ final class Invariants implements SimDisk.Observer {
      * Simulated disks never lose a write silently, so a scrub must never find intact replicas that
      * differ.
      */
-    void checkConsistent(Stream<ScrubStatus> scrubs) {
-        scrubs.filter(status -> status.inconsistent() > 0)
-                .findFirst()
-                .ifPresent(status -> {
-                    throw new Violation("R4", "a scrub saw intact copies that differ: " + status);
-                });
+    void checkConsistent(List<ScrubStatus> scrubs) {
+        for (ScrubStatus status : scrubs) {
+            if (status.inconsistent() > 0) {
+                throw new Violation("R4", "a scrub saw intact copies that differ: " + status);
+            }
+        }
     }
 
     /** After a scrub, a block that is still corrupt must be corrupt on all members. */

@@ -249,6 +249,7 @@ final class SimNode {
                     .start();
         }
         life = new Life(process, metadata, program, devices, owner);
+        cluster.onLifeChanged();
         new Registration(life, record, build).begin();
     }
 
@@ -357,6 +358,7 @@ final class SimNode {
         if (ending != null) {
             cluster.world().trace("%s is killed", ending.process());
             life = null;
+            cluster.onLifeChanged();
             ending.process().kill();
             cluster.network().processDied(ending.process());
         }

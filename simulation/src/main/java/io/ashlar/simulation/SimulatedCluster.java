@@ -20,7 +20,6 @@ import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.volumes.Durability;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
-import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.coding.StripeMap;
 import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.simulation.faults.FaultInjector;
@@ -106,6 +105,7 @@ public final class SimulatedCluster
     private final TreeMap<PgId, PgConfig> formerConfigs = new TreeMap<>();
     private final Convergence convergence = new Convergence(this);
     private final Upgrades upgrades = new Upgrades(this);
+    private List<SimNode.Life> lives = List.of();
     private boolean working = true;
     private boolean isRecovering;
     private boolean isHealing;
@@ -501,7 +501,9 @@ public final class SimulatedCluster
             return; // each history has primaries and owners of its own
         }
         invariants.checkLeases();
-        invariants.checkConsistent(scrubs());
+        for (SimNode.Life life : lives) {
+            life.program().scrubs().ifPresent(invariants::checkConsistent);
+        }
         fences.checkCertificates();
         world.after(LEASE_CHECK_NANOS, this::checkLeases);
     }
@@ -608,7 +610,12 @@ public final class SimulatedCluster
 
     /** The processes of the nodes that are up. */
     List<SimNode.Life> lives() {
-        return nodes.values().stream().map(SimNode::life).filter(Objects::nonNull).toList();
+        return lives;
+    }
+
+    /** A node's process has started or ended. */
+    void onLifeChanged() {
+        lives = nodes.values().stream().map(SimNode::life).filter(Objects::nonNull).toList();
     }
 
     Stream<SimulatedOwner> owners() {
@@ -831,13 +838,6 @@ public final class SimulatedCluster
     @Override
     public void flipBits(NodeId node) {
         world.random().pick(simNode(node).disks()).flipBits();
-    }
-
-    /** The scrub status of all groups, from their primaries. */
-    Stream<ScrubStatus> scrubs() {
-        return lives().stream()
-                .flatMap(life -> life.program().scrubs().stream())
-                .flatMap(List::stream);
     }
 
     @Override

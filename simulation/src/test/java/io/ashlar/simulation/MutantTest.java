@@ -7,6 +7,7 @@ import io.ashlar.metadata.healing.HealingRules;
 import io.ashlar.replication.PgRules;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.mutant.Mutants;
+import io.ashlar.simulation.mutant.RecordedSeeds;
 import io.ashlar.simulation.seeds.Seeds;
 import io.ashlar.volume.rules.FenceRules;
 import java.io.IOException;
@@ -14,7 +15,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +34,7 @@ final class MutantTest {
     /**
      * How a mutant was caught.
      *
-     * @param seeds how many it took, or how many were tried
+     * @param seeds the position of the seed that caught it, or how many were tried
      * @param by what caught it, or null
      */
     private record Caught(Mutant mutant, long seeds, @Nullable Violation by) {
@@ -55,7 +59,7 @@ final class MutantTest {
         List<Mutant> longestFirst = new ArrayList<>(mutants);
         longestFirst.sort(Comparator.comparingInt(Mutant::seedsMax).reversed());
         List<Caught> results = new ArrayList<>();
-        Cores.inOrder(longestFirst.iterator(), MutantTest::hunt, results::add);
+        Cores.inOrder(longestFirst.iterator(), MutantTest::search, results::add);
         results.sort(Comparator.comparingInt(caught -> mutants.indexOf(caught.mutant)));
         List<String> table = new ArrayList<>();
         table.add("| mutant | what it breaks | program | scenario | seeds | caught by |");
@@ -102,19 +106,29 @@ final class MutantTest {
         return rule.getDeclaringClass().getName() + "." + rule.name();
     }
 
-    private static Caught hunt(Mutant mutant) {
-        for (int i = 0; i < mutant.seedsMax(); i++) {
-            Throwable failure = mutant.run(Mutant.FIRST_SEED + i).failure();
-            if (failure instanceof Violation violation && !violation.invariant().equals(LIVENESS)) {
-                System.out.printf(
-                        "%-22s %3d seeds: %.140s%n",
+    private static Caught search(Mutant mutant) {
+        Map<Long, Violation> violations = new HashMap<>();
+        OptionalLong found =
+                RecordedSeeds.OF_MUTANTS.find(
                         mutant.name(),
-                        i + 1,
-                        violation.getMessage().lines().findFirst().orElse(""));
-                return new Caught(mutant, i + 1, violation);
-            }
+                        Mutant.FIRST_SEED,
+                        mutant.seedsMax(),
+                        seed -> {
+                            if (mutant.run(seed).failure() instanceof Violation violation
+                                    && !violation.invariant().equals(LIVENESS)) {
+                                violations.put(seed, violation);
+                            }
+                            return violations.containsKey(seed);
+                        });
+        if (found.isEmpty()) {
+            System.out.printf("%-22s survived %d seeds%n", mutant.name(), mutant.seedsMax());
+            return new Caught(mutant, mutant.seedsMax(), null);
         }
-        System.out.printf("%-22s survived %d seeds%n", mutant.name(), mutant.seedsMax());
-        return new Caught(mutant, mutant.seedsMax(), null);
+        long seed = found.getAsLong();
+        Violation violation = violations.get(seed);
+        System.out.printf(
+                "%-22s seed %d: %.140s%n",
+                mutant.name(), seed, violation.getMessage().lines().findFirst().orElse(""));
+        return new Caught(mutant, seed - Mutant.FIRST_SEED + 1, violation);
     }
 }

@@ -168,8 +168,15 @@ public final class Ledger {
 
     private void forget(Request request) {
         List<Request> requests = open.get(request.place);
-        if (requests != null) {
-            requests.remove(request);
+        if (requests == null) {
+            return;
+        }
+        // Requests that never get an answer accumulate at the start of the list.
+        for (int i = requests.size() - 1; i >= 0; i--) {
+            if (requests.get(i).operations == request.operations) {
+                requests.remove(i);
+                return;
+            }
         }
     }
 

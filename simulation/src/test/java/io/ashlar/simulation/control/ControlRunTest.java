@@ -4,21 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.simulation.check.Violation;
+import io.ashlar.simulation.mutant.RecordedSeeds;
 import io.ashlar.simulation.seeds.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.LongStream;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The runs use one thread: simulated threads of two worlds must not contend for a logger's lock.
  */
+@Isolated
+@Execution(ExecutionMode.SAME_THREAD)
 final class ControlRunTest {
     private static final int SEEDS_DEFAULT = 6;
     private static final int MUTANT_SEEDS_MAX = 60;
@@ -87,13 +93,11 @@ final class ControlRunTest {
     @EnumSource
     @Tag("mutants")
     void everyMutantIsCaught(ControlMutant mutant) {
-        long seed =
-                LongStream.rangeClosed(1, MUTANT_SEEDS_MAX)
-                        .filter(each -> isCaught(mutant, each))
-                        .findFirst()
-                        .orElse(0);
-        System.out.printf("%-22s %3d seeds%n", mutant, seed);
-        assertThat(seed).as("the first seed that violates " + mutant.invariant()).isPositive();
+        OptionalLong seed =
+                RecordedSeeds.OF_MUTANTS.find(
+                        "control." + mutant, 1, MUTANT_SEEDS_MAX, each -> isCaught(mutant, each));
+        assertThat(seed).as("a seed that violates " + mutant.invariant()).isPresent();
+        System.out.printf("%-22s seed %d%n", mutant, seed.getAsLong());
     }
 
     private static boolean isCaught(ControlMutant mutant, long seed) {

@@ -3,18 +3,24 @@ package io.ashlar.simulation.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.simulation.check.Violation;
+import io.ashlar.simulation.mutant.RecordedSeeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What locks promise holds whatever an administrator's token does. */
+@Isolated
+@Execution(ExecutionMode.SAME_THREAD)
 final class LockRunTest {
     private static final int SEEDS_DEFAULT = 4;
     private static final int MUTANT_SEEDS_MAX = 12;
@@ -66,13 +72,11 @@ final class LockRunTest {
     @EnumSource
     @Tag("mutants")
     void everyMutantIsCaught(LockMutant mutant) {
-        long seed =
-                LongStream.rangeClosed(1, MUTANT_SEEDS_MAX)
-                        .filter(each -> isCaught(mutant, each))
-                        .findFirst()
-                        .orElse(0);
-        System.out.printf("%-22s %3d seeds%n", mutant, seed);
-        assertThat(seed).as("the first seed that violates " + mutant.invariant()).isPositive();
+        OptionalLong seed =
+                RecordedSeeds.OF_MUTANTS.find(
+                        "locks." + mutant, 1, MUTANT_SEEDS_MAX, each -> isCaught(mutant, each));
+        assertThat(seed).as("a seed that violates " + mutant.invariant()).isPresent();
+        System.out.printf("%-22s seed %d%n", mutant, seed.getAsLong());
     }
 
     private static boolean isCaught(LockMutant mutant, long seed) {
