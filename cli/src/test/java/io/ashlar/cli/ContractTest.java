@@ -219,7 +219,7 @@ class ContractTest {
         if (example.matches("ashlar volume import [^-].*")) {
             writeContents(Path.of(words.get(2)));
         }
-        CommandLine line = Main.commandLine(words.getFirst());
+        CommandLine line = Main.commandLine(words.toArray(String[]::new));
         CommandLine verb = line;
         for (String word : words) {
             verb = verb.getSubcommands().getOrDefault(word, verb);

@@ -40,6 +40,18 @@ public final class Fixtures {
     /** Three registered nodes with incarnations 101 to 103, and a pool of 64 groups. */
     public static FakeMetadata founded() {
         FakeMetadata metadata = new FakeMetadata();
+        metadata.replaceState(Founded.METADATA.state());
+        metadata.submitted.addAll(Founded.METADATA.submitted);
+        return metadata;
+    }
+
+    /** Made on first use. A state is immutable, so all tests can start from the same one. */
+    private static final class Founded {
+        static final FakeMetadata METADATA = found();
+    }
+
+    private static FakeMetadata found() {
+        FakeMetadata metadata = new FakeMetadata();
         metadata.activate(FormatVersion.NEWEST.number());
         metadata.apply(new ClusterCommand.InitializeCluster(CLUSTER));
         for (int id = 1; id <= 3; id++) {

@@ -42,7 +42,7 @@ final class FakeWorld {
     final FakeLog log;
     final FakeStorage storage;
     final SortedMap<NodeId, FakeNode> nodes = new TreeMap<>();
-    final List<String> trace = new ArrayList<>();
+    private final List<TraceLine> trace = new ArrayList<>();
     final VolumeSettings settings;
     final FenceRules rules;
 
@@ -124,7 +124,16 @@ final class FakeWorld {
     }
 
     void trace(String format, Object... arguments) {
-        trace.add("%10.3f ".formatted(nanos / 1e6) + format.formatted(arguments));
+        trace.add(new TraceLine(nanos, format.formatted(arguments)));
+    }
+
+    /** The time is formatted only when the trace is read, because that is slow. */
+    private record TraceLine(long nanos, String text) {}
+
+    List<String> traceLines() {
+        return trace.stream()
+                .map(line -> "%10.3f %s".formatted(line.nanos / 1e6, line.text))
+                .toList();
     }
 
     /** Runs outside of any node. */
@@ -164,7 +173,7 @@ final class FakeWorld {
         while (!holds.getAsBoolean()) {
             if (nanos > end || !step()) {
                 throw new AssertionError(
-                        "did not happen within ten minutes\n" + String.join("\n", trace));
+                        "did not happen within ten minutes\n" + String.join("\n", traceLines()));
             }
         }
     }

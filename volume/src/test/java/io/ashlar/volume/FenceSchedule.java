@@ -606,6 +606,6 @@ final class FenceSchedule {
     }
 
     List<String> trace() {
-        return new ArrayList<>(world.trace);
+        return world.traceLines();
     }
 }

@@ -70,17 +70,17 @@ class FenceScheduleTest {
     static Stream<Arguments> mutants() {
         return Stream.of(
                 Arguments.of(Rule.INSTALL, Kind.NVME, 687L),
-                Arguments.of(Rule.TICK_EPOCH, Kind.NVME, 41L),
-                Arguments.of(Rule.TICK_SWITCH, Kind.NVME, 33L),
-                Arguments.of(Rule.TICK_EMPTY, Kind.NVME, 3L),
-                Arguments.of(Rule.TICK_EMPTY, Kind.RDMA, 3L),
+                Arguments.of(Rule.TICK_EPOCH, Kind.NVME, 110L),
+                Arguments.of(Rule.TICK_SWITCH, Kind.NVME, 3L),
+                Arguments.of(Rule.TICK_EMPTY, Kind.NVME, 11L),
+                Arguments.of(Rule.TICK_EMPTY, Kind.RDMA, 7L),
                 Arguments.of(Rule.PING, Kind.ISCSI, 40L),
-                Arguments.of(Rule.DRAIN, Kind.NVME, 1L),
-                Arguments.of(Rule.ABORT_MARK, Kind.NVME, 11L),
+                Arguments.of(Rule.DRAIN, Kind.NVME, 2L),
+                Arguments.of(Rule.ABORT_MARK, Kind.NVME, 426L),
                 Arguments.of(Rule.ABORT_WAITS, Kind.NVME, 1L),
                 Arguments.of(Rule.HAND_OVER_ORDER, Kind.NVME, 30L),
-                Arguments.of(Rule.HAND_OVER_AGE, Kind.NVME, 55L),
-                Arguments.of(Rule.FORWARD_STAMP, Kind.NVME, 419L));
+                Arguments.of(Rule.HAND_OVER_AGE, Kind.NVME, 11L),
+                Arguments.of(Rule.FORWARD_STAMP, Kind.NVME, 39L));
     }
 
     /** The schedules are good enough to notice that a rule is missing. */

@@ -3,6 +3,8 @@ package io.ashlar.control.tasks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.checks.LocalChecks;
 import io.ashlar.control.core.ControlException;
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** No failure ends a background task, and one that does not get its work done shows in health. */
 final class SupervisorTest {
@@ -59,8 +62,14 @@ final class SupervisorTest {
         assertThat(pauses).containsExactly(2L, 2L, 4L, 8L, 16L);
         assertThat(health()).isEmpty();
 
-        for (int i = 0; i < 10_000; i++) {
-            assertThat(attemptAndWait()).isEqualTo(30);
+        var log = (Logger) LoggerFactory.getLogger(Supervisor.class);
+        log.setLevel(Level.OFF); // the stack traces would take 90 MB
+        try {
+            for (int i = 0; i < 10_000; i++) {
+                assertThat(attemptAndWait()).isEqualTo(30);
+            }
+        } finally {
+            log.setLevel(null);
         }
         assertThat(health())
                 .isEqualTo(

@@ -33,6 +33,9 @@ import org.subethamail.smtp.server.Session;
 /** An SMTP server on loopback, with STARTTLS and logins by XOAUTH2. */
 final class MailServer implements AutoCloseable {
     static final String TOKEN = "valid-token";
+    private static final CertificateAuthority AUTHORITY =
+            CertificateAuthority.create(new UUID(1, 1), Instant.now());
+    private static final SSLContext TLS = tls();
 
     /** The recipient of each accepted mail. */
     final List<String> recipients = new CopyOnWriteArrayList<>();
@@ -48,24 +51,30 @@ final class MailServer implements AutoCloseable {
     /** It keeps a mail, and then closes the connection without a reply. */
     volatile boolean hangsUp;
 
-    private final CertificateAuthority authority =
-            CertificateAuthority.create(new UUID(1, 1), Instant.now());
     private final SMTPServer server;
 
-    MailServer() throws GeneralSecurityException, IOException {
+    MailServer() {
         server =
                 SMTPServer.port(0)
                         .bindAddress(InetAddress.getLoopbackAddress())
                         .hostName("localhost")
                         .enableTLS()
-                        .startTlsSocketFactory(tls())
+                        .startTlsSocketFactory(TLS)
                         .authenticationHandlerFactory(new Logins())
                         .messageHandlerFactory(Transaction::new)
                         .build();
         server.start();
     }
 
-    private SSLContext tls() throws GeneralSecurityException, IOException {
+    private static SSLContext tls() {
+        try {
+            return newTls();
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static SSLContext newTls() throws GeneralSecurityException, IOException {
         KeyPair pair = CertificateAuthority.newKeyPair();
         var subject =
                 new CertificateAuthority.Subject(
@@ -76,7 +85,7 @@ final class MailServer implements AutoCloseable {
                 "server",
                 pair.getPrivate(),
                 new char[0],
-                new Certificate[] {authority.issue(subject, Instant.now(), Duration.ofDays(1))});
+                new Certificate[] {AUTHORITY.issue(subject, Instant.now(), Duration.ofDays(1))});
         var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keys.init(store, new char[0]);
         SSLContext tls = SSLContext.getInstance("TLS");
@@ -92,7 +101,7 @@ final class MailServer implements AutoCloseable {
     String trust() throws GeneralSecurityException {
         return "'caCertificates': '-----BEGIN CERTIFICATE-----\\n%s\\n-----END CERTIFICATE-----\\n'"
                 .formatted(
-                        Base64.getEncoder().encodeToString(authority.certificate().getEncoded()));
+                        Base64.getEncoder().encodeToString(AUTHORITY.certificate().getEncoded()));
     }
 
     @Override
