@@ -17,7 +17,9 @@
   </dependencies>
 
   <properties>
-    <!-- The simulation runs long enough for the optimizing compiler. SimScheduler needs the other two flags. -->
-    <ashlar.unit.flags>-XX:+UseParallelGC --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</ashlar.unit.flags>
+    <!-- The simulation runs long enough for the optimizing compiler, which finishes much sooner if it inlines less. -->
+    <simulation.jit.flags>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=8</simulation.jit.flags>
+    <!-- SimScheduler needs the last two flags. -->
+    <ashlar.unit.flags>${simulation.jit.flags} -XX:+UseParallelGC -XX:+UseTransparentHugePages --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</ashlar.unit.flags>
   </properties>
 </project>
