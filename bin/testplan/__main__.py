@@ -1,6 +1,7 @@
 """The command line, for bin/test."""
 
 import argparse
+import signal
 import sys
 from pathlib import Path
 
@@ -62,6 +63,7 @@ def main() -> None:
 
 
 if __name__ == "__main__":
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # for "bin/test status | head"
     try:
         main()
     except GitError as e:
