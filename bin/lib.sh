@@ -4,6 +4,8 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 DIST=$ROOT/cli/target/dist
 # Lists the sources of the last build, and has the time at which that began.
 BUILD_STAMP=$DIST/.built
+# Exists from Maven's start until it has succeeded.
+BUILD_INCOMPLETE=$DIST/.incomplete
 # Has the time at which the last build of all modules and tests began.
 ALL_STAMP=$DIST/.built-all
 # For the results of tests, and what they build from other commits. All clones share it.
@@ -57,9 +59,9 @@ find_sources() (
         -regex '[.]/(benchmarks|chaos-tests|simulation|system-tests|test-support)/.*' -prune -o "$@"
 )
 
-# Whether the program is built, and no source is newer. A directory's time shows that a file was deleted.
+# Whether the program is built, and no source has changed since. A directory's ctime shows that a file was deleted.
 is_built() {
-    [ -f "$BUILD_STAMP" ] && [ -z "$(find_sources -newer "$BUILD_STAMP" -print -quit)" ]
+    [[ -f $BUILD_STAMP && ! -f $BUILD_INCOMPLETE && -z "$(find_sources -cnewer "$BUILD_STAMP" -print -quit)" ]]
 }
 
 # is_current FILE: whether this file, such as an AOT cache, was made after the last change of a JAR. An empty file counts.
