@@ -20,6 +20,7 @@ def parser() -> argparse.ArgumentParser:
     begin = verbs.add_parser("begin")
     begin.add_argument("suite")
     begin.add_argument("--option", action="append", default=[])
+    begin.add_argument("--unmet", action="append", default=[])
     begin.add_argument("--only", default="")
     begin.add_argument("--resume", action="store_true")
     begin.add_argument("--excludes", type=Path, required=True)
@@ -28,7 +29,7 @@ def parser() -> argparse.ArgumentParser:
     end.add_argument("run", type=Run.parse)
     end.add_argument("status", type=int)
     end.add_argument("seconds", type=float)
-    end.add_argument("--only", default="")
+    end.add_argument("--partial", action="store_true")
 
     changed = verbs.add_parser("changed")
     changed.add_argument("commit", nargs="?")
@@ -53,9 +54,9 @@ def main() -> None:
             commands.status()
         case "begin":
             only = set(given.only.split(",")) - {""}
-            commands.begin(given.suite, given.option, only, given.resume, given.excludes)
+            commands.begin(given.suite, given.option, given.unmet, only, given.resume, given.excludes)
         case "end":
-            commands.end(given.run, given.status == 0, given.seconds, not given.only)
+            commands.end(given.run, given.status == 0, given.seconds, not given.partial)
         case "changed":
             commands.changed(given.commit, given.minutes, Path("/dev/null") if given.dry_run else given.plan)
         case "times":

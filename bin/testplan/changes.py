@@ -7,7 +7,10 @@ from .catalog import Catalog, matches
 from .sources import Sources, class_name
 
 # These check the sources, formats and documentation of all modules.
-REPOSITORY_TESTS = ("DocumentationTest", "FormatLockTest", "ModuleBoundariesTest", "ReleaseVersionTest")
+REPOSITORY_TESTS = (
+    "DocumentationTest", "FormatLockTest", "MethodLengthTest", "ModuleBoundariesTest", "NewerFormatsTest",
+    "ReleaseVersionTest",
+)
 
 
 @dataclass(frozen=True)
@@ -72,12 +75,8 @@ class Selection:
             return bool(self._sources.naming(path))
         # The tests of the module use a test resource; those of its dependents also use anything else.
         modules = {module} if "/src/test/" in path else self._sources.dependents([module])
-        for test in self._sources.tests():
-            if test.module in modules and "unit" in self._catalog.suites_of(test.name):
-                self._classes["unit"].add(test.name)
-            elif test.module == module and "/src/test/" in path:
-                self._add_tests({test.name}, path)
-        self._reasons.setdefault("unit", path)
+        tests = {test.name for test in self._sources.tests() if test.module in modules}
+        self._add_tests(tests, path, None if "/src/test/" in path else "unit")
         return True
 
     def _add_users(self, names: set[str], path: str) -> None:
@@ -91,9 +90,12 @@ class Selection:
                 self._whole.add(suite.name)
                 self._reasons.setdefault(suite.name, path)
 
-    def _add_tests(self, names: set[str], path: str) -> None:
+    def _add_tests(self, names: set[str], path: str, kind: str | None = None) -> None:
+        """Adds these classes to each suite in which they have a test, or to those of one kind."""
         for name in names:
             for suite in self._catalog.suites_of(name):
+                if kind not in (None, self._catalog.suites[suite].kind):
+                    continue
                 self._reasons.setdefault(suite, path)
                 if self._catalog.suites[suite].kind == "whole":
                     self._whole.add(suite)

@@ -2,13 +2,14 @@
 
 import hashlib
 from collections import Counter
+from dataclasses import replace
 from datetime import UTC, datetime
 from pathlib import Path
 
 from .catalog import Catalog, Suite
 from .changes import Selection, Step
 from .git import Git, GitError
-from .results import WHOLE, Result, Results, Run
+from .results import DEFAULT, EXIT, WHOLE, Result, Results, Run, is_done
 from .sources import Sources
 
 # The line of a class's phases that has the CPU time of the whole machine, divided by its cores.
@@ -18,22 +19,32 @@ BUSY = "cpu"
 class Commands:
     def __init__(self, root: Path, results: Path) -> None:
         self._root = root
-        self._git = Git(root)
+        self._git = Git(root, results.with_name("git-objects"))
         self._sources = Sources(root)
         self._catalog = Catalog(root, self._sources)
         self._results = Results(results)
 
     def _collect(self) -> None:
-        self._results.collect(self._root, self._sources.modules)
+        """A report counts as a pass only if no file has changed since its run began."""
+        reports = self._results.new_reports(self._root, self._sources.modules)
+        try:
+            changed = self._git.last_change() if reports else 0
+        except GitError:  # no run is resumed then
+            changed = 0
+        self._results.add([replace(each, passed=each.passed and each.run.began_after(changed)) for each in reports])
 
     def suites(self) -> None:
         for suite in self._catalog.suites.values():
             print(suite.name, suite.kind, suite.minutes)
 
-    def begin(self, name: str, options: list[str], only: set[str], resume: bool, excludes: Path) -> None:
+    def begin(
+        self, name: str, options: list[str], unmet: list[str], only: set[str], resume: bool, excludes: Path
+    ) -> None:
         """Prints the run's id, unless nothing is left to run; and writes which classes Maven must leave out."""
         self._collect()  # before this run overwrites the reports of a killed one
-        variant = hashlib.sha256("\0".join(options).encode()).hexdigest()[:12] if options else "default"
+        started = datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%S.%f")
+        variant = hashlib.sha256("\0".join(options).encode()).hexdigest()[:12] if options else DEFAULT
+        variant += "".join(",without-" + tag.removeprefix("needs.") for tag in sorted(set(unmet)))
         try:
             tree = self._git.tree()
             commit = self._git.describe(tree)
@@ -41,27 +52,26 @@ class Commands:
             if resume:
                 raise
             tree = commit = "unknown"
-        run = Run(name, variant, tree, commit, datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%S.%f"))
-        passed = self._results.passed(run) if resume else set()
-        left_out = (passed - {WHOLE}) | ({test.name for test in self._sources.tests()} - only if only else set())
+        passed = self._results.passed(name, variant, tree) if resume else set()
+        left_out = (passed - {WHOLE, EXIT}) | ({test.name for test in self._sources.tests()} - only if only else set())
         # The first line is Maven's default, which the file replaces.
         lines = ["**/*$*", *(name.replace(".", "/") + ".java" for name in sorted(left_out))]
         excludes.write_text("\n".join(lines) + "\n", encoding="utf-8")
-        if WHOLE not in passed and not (only and only <= passed):
-            print(run.id())
+        if not is_done(passed, only):
+            print(Run(name, variant, tree, commit, started).id())
 
     def end(self, run: Run, passed: bool, seconds: float, is_whole: bool) -> None:
         self._collect()
         try:
-            is_unchanged = self._git.tree() == run.tree
+            is_unchanged = self._git.tree() == run.tree and run.began_after(self._git.last_change())
         except GitError:
             return
-        if not is_unchanged:
+        if is_unchanged:
+            names = [EXIT, WHOLE] if is_whole else [EXIT]
+            self._results.add([Result(run, name, passed, seconds) for name in names])
+        else:
             print(f"files changed while '{run.suite}' ran, so its results are not remembered")
-            own = [result for result in self._results.all if result.run == run]
-            self._results.add([Result(run, result.name, False, result.seconds, result.phases) for result in own])
-        elif is_whole or not passed:
-            self._results.add([Result(run, WHOLE, passed, seconds)])
+            self._results.add([replace(result, passed=False) for result in self._results.all if result.run == run])
 
     def _minutes(self, step: Step) -> float:
         """By the classes' last times on this machine; for the others, by their share of the suite's time."""
@@ -70,7 +80,7 @@ class Commands:
             return min(suite.minutes, sum(1 + option.count(",") for option in step.options) / 3)
         if not step.classes:
             return suite.minutes
-        latest = self._results.latest(suite.name)
+        latest = self._results.latest(suite.name, self._results.plain_variant(suite.name))
         share = suite.minutes / len(self._catalog.classes(suite))
         return min(suite.minutes, sum(latest[name].seconds / 60 if name in latest else share for name in step.classes))
 
@@ -82,15 +92,15 @@ class Commands:
         files = self._git.changed(since, tree)
         selection = Selection(self._catalog, self._sources, files)
         steps = sorted(selection.steps(), key=self._minutes)
-        print(f"{len(files)} files differ from {since}")
+        print(f"files that differ from {since}: {len(files) or 'none, so nothing is tested; name an earlier commit'}")
         for path in selection.unknown:
             print(f"bin/suites.toml does not know {path}, so it counts as affecting every suite")
         chosen: list[Step] = []
         deferred: list[Step] = []
         total = 0.0
         for step in steps:
-            done = self._results.passed(Run(step.suite, "default", tree, "", ""))
-            minutes = 0 if WHOLE in done or step.classes and step.classes <= done else self._minutes(step)
+            passed = self._results.passed(step.suite, self._results.plain_variant(step.suite), tree)
+            minutes = 0 if is_done(passed, step.classes) else self._minutes(step)
             if limit is not None and minutes and total + minutes > limit:
                 deferred.append(step)
             else:
@@ -99,8 +109,10 @@ class Commands:
         self._print_steps(f"to run, in about {total:.0f} min:", chosen)
         self._print_steps(f"LEFT OUT, although affected; run them without --minutes {limit or 0:g}:", deferred)
         others = [name for name in self._catalog.suites if name not in {step.suite for step in steps}]
-        if others:
+        if others and files:
             print("left out, as no changed file is their subject:", *others)
+        if deferred and not chosen:
+            raise SystemExit(f"bin/test: no step fits into {limit:g} minutes")
         lines = (" ".join([step.suite, ",".join(sorted(step.classes)) or "-", *step.options]) for step in chosen)
         plan.write_text("".join(line + "\n" for line in lines), encoding="utf-8")
 
@@ -117,26 +129,29 @@ class Commands:
         tree = self._git.tree()
         print(f"{'suite':<14}{'budget':>7}  {'last passed':<29}on {self._git.describe(tree)}")
         for suite in self._catalog.suites.values():
-            runs = [
-                result.run for result in self._results.all
-                if (result.run.suite, result.run.variant, result.name, result.passed)
-                == (suite.name, "default", WHOLE, True)
-            ]
-            last = max(runs, key=lambda run: run.started, default=None)
+            variant = self._results.plain_variant(suite.name)
+            wanted = (suite.name, variant, WHOLE, True)
+            results = reversed(self._results.in_order())
+            last = next((r.run for r in results if (r.run.suite, r.run.variant, r.name, r.passed) == wanted), None)
             when = f"{last.commit:<10}{last.started[:16].replace('T', ' ')}" if last else "never"
-            print(f"{suite.name:<14}{suite.minutes:>3} min  {when:<29}{self._state(suite, tree, last)}")
+            state = self._state(suite, variant, tree) or self._changes(suite, tree, last)
+            lacks = variant.removeprefix(DEFAULT).replace(",without-", ", without ")
+            print(f"{suite.name:<14}{suite.minutes:>3} min  {when:<29}{state}{lacks}")
 
-    def _state(self, suite: Suite, tree: str, last: Run | None) -> str:
-        latest = self._results.latest(suite.name, tree=tree)
-        passed = self._results.passed(Run(suite.name, "default", tree, "", ""))
-        if WHOLE in passed:
-            return "passed"
-        if latest:
-            failed = [name.rpartition(".")[2] for name in latest if name not in passed and name != WHOLE]
-            if suite.kind == "whole":
-                return "FAILED"
-            counted = f"{len(passed)} of {len(self._catalog.classes(suite))} classes passed"
-            return counted + ("; not passed: " + ", ".join(failed) if failed else "")
+    def _state(self, suite: Suite, variant: str, tree: str) -> str:
+        """Empty if nothing of the suite has run on these sources."""
+        latest = self._results.latest(suite.name, variant, tree)
+        passed = self._results.passed(suite.name, variant, tree)
+        if WHOLE in passed or not latest:
+            return "passed" if latest else ""
+        parts = ["FAILED"] if EXIT in latest.keys() - passed else []
+        if suite.kind != "whole":
+            parts.append(f"{len(passed - {EXIT})} of {len(self._catalog.classes(suite))} classes passed")
+        if failed := latest.keys() - passed - {WHOLE, EXIT}:
+            parts.append("not passed: " + ", ".join(sorted(name.rpartition(".")[2] for name in failed)))
+        return "; ".join(parts) or "partly skipped"
+
+    def _changes(self, suite: Suite, tree: str, last: Run | None) -> str:
         try:
             steps = Selection(self._catalog, self._sources, self._git.changed(last.tree, tree)).steps() if last else []
         except GitError:  # tested in another clone
@@ -149,14 +164,15 @@ class Commands:
         self._collect()
         newest = {
             (result.run.suite, result.name): result
-            for result in sorted(self._results.all, key=lambda result: result.run.started)
-            if result.name != WHOLE and result.run.started >= since and (not suites or result.run.suite in suites)
+            for result in self._results.in_order()
+            if result.name not in (WHOLE, EXIT) and result.run.started >= since
+            and (not suites or result.run.suite in suites)
         }
         phases: Counter[str] = Counter()
         for result in newest.values():
             phases.update({name: round(seconds) for name, seconds in result.phases.items() if name != BUSY})
         for result in sorted(newest.values(), key=lambda result: -result.seconds)[:count]:
-            busy = f", CPU {result.phases[BUSY] / result.seconds:.0%} busy" if BUSY in result.phases else ""
+            busy = f", CPU {result.phases[BUSY] / max(result.seconds, 1):.0%} busy" if BUSY in result.phases else ""
             print(f"{result.seconds:5.0f} s  {result.name} ({result.run.suite}{busy})")
         if phases:
             print("the system tests, by phase:")

@@ -1,12 +1,18 @@
 """The results of all runs on this machine: a file with a JSON object on each line."""
 
 import json
+from collections.abc import Set
 from dataclasses import asdict, dataclass, field
+from datetime import UTC, datetime
 from pathlib import Path
 from xml.etree import ElementTree
 
-# The name in a result that is for a suite as a whole.
+# Two results are not for a class: that of the whole suite, and the exit status of any run, also of only some classes.
 WHOLE = "*"
+EXIT = "exit"
+
+# The variant of a run without options. If some tests cannot run on this machine, it only begins with this.
+DEFAULT = "default"
 
 
 @dataclass(frozen=True)
@@ -14,13 +20,16 @@ class Run:
     """One start of a suite. Maven copies its id into each JUnit report, so reports outlive a killed run."""
 
     suite: str
-    variant: str  # "default", or a digest of the options and of the tests that cannot run here
+    variant: str  # DEFAULT or a digest of the options, and what the machine lacks
     tree: str
     commit: str
-    started: str
+    started: str  # ISO 8601, in UTC
 
     def id(self) -> str:
         return "/".join(asdict(self).values())
+
+    def began_after(self, time: float) -> bool:
+        return datetime.fromisoformat(self.started).replace(tzinfo=UTC).timestamp() >= time
 
     @staticmethod
     def parse(text: str) -> "Run":
@@ -76,23 +85,34 @@ class Results:
                 out.write("\n" + "\n".join(lines))
             self.all += results
 
-    def collect(self, root: Path, modules: list[str]) -> None:
-        """Adds the JUnit reports that are not yet known."""
+    def new_reports(self, root: Path, modules: list[str]) -> list[Result]:
         known = {(result.run, result.name) for result in self.all}
         files = (file for module in modules for file in (root / module).glob("target/*-reports/TEST-*.xml"))
-        reports = filter(None, map(read_report, files))
-        self.add([report for report in reports if (report.run, report.name) not in known])
+        return [report for report in map(read_report, files) if report and (report.run, report.name) not in known]
 
-    def latest(self, suite: str, variant: str = "default", tree: str | None = None) -> dict[str, Result]:
-        """The newest result of each class, and of the whole suite."""
+    def in_order(self) -> list[Result]:
+        return sorted(self.all, key=lambda result: result.run.started)
+
+    def plain_variant(self, suite: str) -> str:
+        """That of the newest run without options."""
+        variants = [result.run.variant for result in self.in_order() if result.run.suite == suite]
+        return next((variant for variant in reversed(variants) if variant.startswith(DEFAULT)), DEFAULT)
+
+    def latest(self, suite: str, variant: str, tree: str | None = None) -> dict[str, Result]:
+        """The newest result of each name."""
         return {
             result.name: result
-            for result in sorted(self.all, key=lambda result: result.run.started)
+            for result in self.in_order()
             if (result.run.suite, result.run.variant) == (suite, variant) and tree in (None, result.run.tree)
         }
 
-    def passed(self, run: Run) -> set[str]:
-        """What need not run again. The suite has not passed if one of its classes has failed since."""
-        latest = self.latest(run.suite, run.variant, run.tree)
+    def passed(self, suite: str, variant: str, tree: str) -> set[str]:
+        """The suite has not passed if anything in it has failed since."""
+        latest = self.latest(suite, variant, tree)
         passed = {name for name, result in latest.items() if result.passed}
         return passed if len(passed) == len(latest) else passed - {WHOLE}
+
+
+def is_done(passed: set[str], only: Set[str]) -> bool:
+    """Maven can fail after the last class has passed, so the classes alone do not decide."""
+    return WHOLE in passed or bool(only) and only | {EXIT} <= passed

@@ -57,6 +57,9 @@ class SelectionTest(unittest.TestCase):
         self.assertNotIn("console", selected)
         self.assertRegex(min(selected["lint"]), "^java=.*replication,.*volume$")
 
+    def test_main_code_selects_the_long_tests_of_dependents(self):
+        self.assertIn("NotifierTest", select(path_of("HttpSender.java"))["long"])
+
     def test_a_system_test_selects_only_itself(self):
         selected = select(path_of("FailoverIT.java"))
 

@@ -50,8 +50,8 @@ class CommandsTest(unittest.TestCase):
             getattr(Commands(self.root, self.directory / "results"), verb)(*arguments)
         return output.getvalue().strip()
 
-    def begin(self, options=(), only=(), resume=True):
-        return self.call("begin", "core", list(options), set(only), resume, self.directory / "excludes")
+    def begin(self, options=(), only=(), resume=True, unmet=()):
+        return self.call("begin", "core", list(options), list(unmet), set(only), resume, self.directory / "excludes")
 
     def end(self, run, passed=True, is_whole=True):
         return self.call("end", Run.parse(run), passed, 1, is_whole)
@@ -129,6 +129,47 @@ class CommandsTest(unittest.TestCase):
 
         self.assertTrue(self.begin())
         self.assertEqual([], self.excluded())
+
+    def test_an_edit_that_was_undone_discards_the_results_also_of_a_killed_run(self):
+        for is_killed in (True, False):
+            run = self.begin()
+            self.write("cli/src/main/code", "second")
+            self.report(run, "AIT")
+            self.write("cli/src/main/code", "first")
+            if not is_killed:
+                self.end(run)
+
+            self.assertTrue(self.begin())
+            self.assertEqual([], self.excluded())
+
+    def test_some_classes_run_again_if_maven_failed_after_them(self):
+        run = self.begin(only=["p.AIT"])
+        self.report(run, "AIT")
+        self.end(run, passed=False, is_whole=False)
+
+        self.assertRegex(self.call("status"), "core .* FAILED")
+        self.end(self.begin(only=["p.AIT"]), is_whole=False)
+        self.assertEqual("", self.begin(only=["p.AIT"]))
+
+    def test_a_pass_without_root_is_shown_but_does_not_count_with_root(self):
+        self.end(self.begin(unmet=["needs.root"]))
+
+        self.assertRegex(self.call("status"), "core .* passed, without root")
+        self.assertTrue(self.begin())
+
+    def test_nothing_is_written_into_the_repository(self):
+        self.write("cli/src/main/code", "second")
+        self.write("untracked", "secret")
+        (self.root / "cli/src/test/java/p/BIT.java").unlink()
+        before = sorted((self.root / ".git").rglob("*"))
+
+        self.assertIn("differ from HEAD: 3", self.plan()[0])
+        self.assertEqual(before, sorted((self.root / ".git").rglob("*")))
+
+    def test_a_limit_that_allows_no_step_is_an_error(self):
+        self.write("cli/src/main/code", "second")
+        with self.assertRaisesRegex(SystemExit, "no step fits"):
+            self.plan(minutes=0.1)
 
     def test_a_line_that_was_cut_off_loses_no_later_result(self):
         (self.directory / "results").write_text('{"run": "core/def')
