@@ -3,7 +3,7 @@ package io.ashlar.systemtests.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.Waiting;
-import io.ashlar.systemtests.packages.Release;
+import io.ashlar.systemtests.packages.ReleasedVersion;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ final class EncodedUpgradeIT extends ProtectedUpgrade {
     private String archived;
 
     EncodedUpgradeIT() {
-        super(Release.V0_5, "0.5.0", "cluster set --failover standard");
+        super(ReleasedVersion.V0_5, "0.5.0", "cluster set --failover standard");
     }
 
     @Override

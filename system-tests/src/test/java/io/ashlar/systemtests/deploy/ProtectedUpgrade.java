@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.packages.Packages;
 import io.ashlar.systemtests.packages.Release;
+import io.ashlar.systemtests.packages.ReleasedVersion;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ProtectedUpgrade {
     private final Servers servers = new Servers();
-    private final String commit;
+    private final ReleasedVersion released;
     private final String version;
     private final String newFeature;
 
@@ -38,8 +39,8 @@ abstract class ProtectedUpgrade {
     /**
      * @param newFeature a command that needs a newer format version than the release has
      */
-    ProtectedUpgrade(String commit, String version, String newFeature) {
-        this.commit = commit;
+    ProtectedUpgrade(ReleasedVersion released, String version, String newFeature) {
+        this.released = released;
         this.version = version;
         this.newFeature = newFeature;
     }
@@ -55,7 +56,7 @@ abstract class ProtectedUpgrade {
 
     @BeforeAll
     void installThePreviousRelease() throws Exception {
-        Release release = Release.build(commit);
+        Release release = Release.build(released);
         previous = release.deb();
         current = Packages.build().deb();
         cluster = new InstalledCluster(servers, release, 2, 1, 1);

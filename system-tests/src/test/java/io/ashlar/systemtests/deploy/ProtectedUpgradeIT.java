@@ -2,6 +2,7 @@ package io.ashlar.systemtests.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.systemtests.packages.ReleasedVersion;
 import org.junit.jupiter.api.Tag;
 
 /** {@link ProtectedUpgrade} from release 0.4.0. */
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("needs.root")
 final class ProtectedUpgradeIT extends ProtectedUpgrade {
     ProtectedUpgradeIT() {
-        super("612d197b5d3e315f7ba1ed6b4cff946851247711", "0.4.0", "pool latency default 3ms");
+        super(ReleasedVersion.V0_4, "0.4.0", "pool latency default 3ms");
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.guest.AuthenticatingHost;
 import io.ashlar.systemtests.packages.Packages;
 import io.ashlar.systemtests.packages.Release;
+import io.ashlar.systemtests.packages.ReleasedVersion;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +26,6 @@ import org.junit.jupiter.api.Test;
 @Tag("upgrade-old")
 @Tag("needs.root")
 final class ReleaseUpgradeIT {
-    /** Release 0.3.0. */
-    private static final String PREVIOUS_RELEASE = "82c19dfe8e2e7fc4236685c61c0623fa12cae3d5";
-
     private static final String NEEDS_NEW_FORMAT = "ashlar project create team";
 
     private static final Servers SERVERS = new Servers();
@@ -43,7 +41,7 @@ final class ReleaseUpgradeIT {
 
     @BeforeAll
     static void installThePreviousRelease() throws Exception {
-        Release release = Release.build(PREVIOUS_RELEASE);
+        Release release = Release.build(ReleasedVersion.V0_3);
         previous = release.deb();
         current = Packages.build().deb();
         cluster = new InstalledCluster(SERVERS, release, 2, 1, 1);

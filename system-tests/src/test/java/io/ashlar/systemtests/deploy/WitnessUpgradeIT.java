@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.packages.Packages;
 import io.ashlar.systemtests.packages.Release;
+import io.ashlar.systemtests.packages.ReleasedVersion;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,7 +32,7 @@ final class WitnessUpgradeIT {
 
     @BeforeAll
     static void installThePreviousRelease() throws Exception {
-        Release release = Release.build(Release.V0_5);
+        Release release = Release.build(ReleasedVersion.V0_5);
         previous = release.deb();
         current = Packages.build().deb();
         cluster = new InstalledCluster(SERVERS, release, 1, 1, 0);

@@ -2,9 +2,9 @@ package io.ashlar.systemtests.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.packages.Release;
+import io.ashlar.systemtests.packages.ReleasedVersion;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class MirrorReleaseIT {
     /** The last release with format version 2. */
-    private static final String RELEASE = "612d197b5d3e315f7ba1ed6b4cff946851247711";
+    private static final ReleasedVersion RELEASE = ReleasedVersion.V0_4;
 
     private static final int MIB = MirrorSite.MIB;
     private static final String SYNC = "ashlar mirror sync shop";
@@ -58,20 +58,7 @@ final class MirrorReleaseIT {
 
     private static Path release() throws Exception {
         String built = System.getProperty("ashlar.release");
-        if (built != null) {
-            return Path.of(built);
-        }
-        Path tree =
-                Path.of(System.getProperty("ashlar.target"), "release-" + RELEASE.substring(0, 8));
-        Path script = MirrorSite.HOME.resolve("system-tests/src/test/release/build");
-        Program.run(
-                        Duration.ofMinutes(20),
-                        script.toString(),
-                        RELEASE,
-                        tree.toString(),
-                        "--no-package")
-                .orThrow();
-        return tree;
+        return built != null ? Path.of(built) : Release.program(RELEASE);
     }
 
     @AfterAll
