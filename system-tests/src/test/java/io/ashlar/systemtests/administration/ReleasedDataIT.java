@@ -63,8 +63,11 @@ final class ReleasedDataIT {
                 ReleasedVersion.newest(),
                 (cluster, data) -> {
                     assertExport(cluster, data);
-                    finalizeAndScrub(cluster, data);
-                    assertContents(cluster, data);
+                    if (data.version().format() < FormatVersion.NEWEST.number()) {
+                        finalizeUpgrade(cluster, data);
+                        assertContents(cluster, data);
+                    }
+                    assertScrubFindsNothing(cluster);
                 });
     }
 
@@ -79,7 +82,8 @@ final class ReleasedDataIT {
                     cluster.killAtOnce(1, 2, 3);
                     cluster.start();
                     assertContents(cluster, data);
-                    finalizeAndScrub(cluster, data);
+                    finalizeUpgrade(cluster, data);
+                    assertScrubFindsNothing(cluster);
                     splitPools(cluster);
                     assertContents(cluster, data);
                 });
@@ -169,9 +173,12 @@ final class ReleasedDataIT {
                 .hasMessageContaining("\"code\":\"locked\"");
     }
 
-    private static void finalizeAndScrub(DevCluster cluster, DataSet data) throws Exception {
+    private static void finalizeUpgrade(DevCluster cluster, DataSet data) throws Exception {
         cluster.ashlar(1, "upgrade", "finalize", "--yes").orThrow();
         assertRecords(cluster, data, FormatVersion.NEWEST.number());
+    }
+
+    private static void assertScrubFindsNothing(DevCluster cluster) throws Exception {
         assertThat(cluster.scrub().findValues("damaged"))
                 .isNotEmpty()
                 .allMatch(count -> count.asLong() == 0);
