@@ -27,7 +27,7 @@ info:
     of this document increases; ignore unknown fields. Changes with unknown fields or query
     parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
     body.
-  version: 1.7.0
+  version: 1.8.0
   x-ashlar-release: 0.6.0
   license:
     name: Apache License 2.0
@@ -3505,14 +3505,26 @@ components:
         healthCodes: {type: [array, 'null'], items: {type: string}, description: 'Of the conditions that need attention, without those that follow from another'}
     Copying:
       type: object
-      description: The remaining work of rebuilds, drains and rebalances. Sizes are estimates.
+      description: The remaining work of catch-ups, rebuilds, drains and rebalances. Sizes are estimates.
       required: [replicas, bytes, bytesLeft, bytesPerSecond]
       properties:
         replicas: {type: integer, description: Replicas that are missing or incomplete}
-        bytes: {type: integer, format: int64, description: Their size}
+        bytes: {type: integer, format: int64, description: 'Their size, or what they have missed'}
         bytesLeft: {type: integer, format: int64}
         bytesPerSecond: {type: integer, format: int64, description: Over the last minute}
         secondsLeft: {type: [integer, 'null'], format: int64, description: At that rate}
+        methods:
+          type: [array, 'null']
+          description: The replicas by how they catch up. Nodes before 0.7.0 report none.
+          items: {$ref: '#/components/schemas/CopyMethod'}
+    CopyMethod:
+      type: object
+      description: How some replicas catch up, and why.
+      required: [method, reason, replicas]
+      properties:
+        method: {type: string, description: 'One of log, record, comparison, rebuild and waiting'}
+        reason: {type: string}
+        replicas: {type: integer}
     Formats:
       type: object
       description: The active format version, and the versions of the formats that it stands for.

@@ -9,6 +9,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.data.Payload;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -120,6 +121,26 @@ public interface ChunkDevice extends AutoCloseable {
             Consumer<List<ChunkId>> done);
 
     /**
+     * Finds the blocks that each chunk has, without reading data. A result may include further
+     * blocks, but is empty if the chunk is. The callback never runs if the device has failed or is
+     * closed.
+     */
+    void storedBlocks(
+            PgId pg, List<ChunkId> chunks, Executor executor, Consumer<List<BitSet>> done);
+
+    /**
+     * Lists at most {@code max} items of the group's change record in {@link ChangedRange#ORDER},
+     * after {@code after} or from the start. The callback never runs if the device has failed or is
+     * closed.
+     */
+    void changes(
+            PgId pg,
+            Optional<BlockRange> after,
+            int max,
+            Executor executor,
+            Consumer<List<ChangedRange>> done);
+
+    /**
      * Computes a chunk's {@link ChunkDigest}. It is equal for equal contents on every device, and
      * treats unwritten, trimmed and zero blocks alike. It is zero for a chunk of zeros, and differs
      * from any intact replica's if a block is corrupt. The callback never runs if the device has
@@ -133,6 +154,9 @@ public interface ChunkDevice extends AutoCloseable {
      * is closed.
      */
     void inspect(PgId pg, BlockRange range, Executor executor, Consumer<Inspection> done);
+
+    /** Like {@link #inspect}, with each block's {@link BlockHashes#shortOf} for its checksum. */
+    void inspectHashes(PgId pg, BlockRange range, Executor executor, Consumer<Inspection> done);
 
     /**
      * Cheaply estimates the number of blocks stored for each pool, by pool id, for usage reports.

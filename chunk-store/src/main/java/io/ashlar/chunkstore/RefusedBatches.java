@@ -22,7 +22,7 @@ public final class RefusedBatches {
     /** Whether a batch depends on an earlier one that was refused. */
     public boolean blocks(List<StoreOp> ops) {
         for (StoreOp op : ops) {
-            if ((op instanceof StoreOp.Append && withGap.contains(op.pg()))
+            if ((needsLog(op) && withGap.contains(op.pg()))
                     || (needsState(op)
                             && withoutState.contains(op.pg())
                             && ops.stream().noneMatch(StoreOp.PutState.class::isInstance))) {
@@ -32,10 +32,17 @@ public final class RefusedBatches {
         return false;
     }
 
+    /** A history comes with a truncation, which may assume the refused entry. */
+    private static boolean needsLog(StoreOp op) {
+        return op instanceof StoreOp.Append || op instanceof StoreOp.PutHistory;
+    }
+
     private static boolean needsState(StoreOp op) {
         return op instanceof StoreOp.Append
                 || op instanceof StoreOp.Copy
                 || op instanceof StoreOp.Lose
+                || op instanceof StoreOp.NoteChanges
+                || op instanceof StoreOp.PutHistory
                 || op instanceof StoreOp.Committed;
     }
 

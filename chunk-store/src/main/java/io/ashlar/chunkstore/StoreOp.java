@@ -77,6 +77,20 @@ public sealed interface StoreOp {
     /** Stores the group's opaque layout record, which {@link ChunkDevice#layouts} returns. */
     record PutLayout(PgId pg, Payload layout) implements StoreOp {}
 
-    /** Deletes the group's chunks, log, state and layout. Must be alone in its batch. */
+    /**
+     * Adds ranges to the group's change record. A range's sequence number is the higher of two: the
+     * one last added as a copy, and the one last added otherwise. So the device need not read.
+     *
+     * @param isCopy whether the ranges come from another replica's record
+     */
+    record NoteChanges(PgId pg, List<ChangedRange> ranges, boolean isCopy) implements StoreOp {}
+
+    /** Stores the opaque description of the entries that the change record covers. */
+    record PutHistory(PgId pg, Payload history) implements StoreOp {}
+
+    /** Deletes the group's change record and its history. */
+    record ForgetChanges(PgId pg) implements StoreOp {}
+
+    /** Deletes all that the group has stored. Must be alone in its batch. */
     record DropGroup(PgId pg) implements StoreOp {}
 }

@@ -16,12 +16,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.PgId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Crc32c;
 import io.ashlar.common.data.Payload;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -295,6 +299,86 @@ class ChunkDeviceContractTest {
         writeDurably(new StoreOp.PutState(PG, state), new StoreOp.Committed(PG, 77));
         reopen();
         assertThat(device.device.load(PG)).isEqualTo(new GroupContents(List.of(), 77, state));
+    }
+
+    /** A catch-up trusts the record: an older copy of a range must not hide its newer change. */
+    @Test
+    void theChangeRecordKeepsTheHighestSequenceOfEachRange() {
+        var low = new ChangedRange(range(0, 1), 9);
+        var wide = new ChangedRange(range(0, 2), 8);
+        var high = new ChangedRange(new BlockRange(TestDevice.chunk(1), 0, 1), 3);
+        Payload history = Payload.of(new byte[] {1, 2});
+        writeDurably(
+                new StoreOp.NoteChanges(
+                        PG,
+                        List.of(
+                                high,
+                                new ChangedRange(range(0, 1), 2),
+                                low,
+                                new ChangedRange(range(0, 2), 1)),
+                        false));
+        writeDurably(
+                new StoreOp.NoteChanges(PG, List.of(new ChangedRange(range(0, 1), 4), wide), true),
+                new StoreOp.PutHistory(PG, history));
+        writeDurably(new StoreOp.NoteChanges(NEXT_PG, List.of(high), false));
+        reopen();
+
+        assertThat(device.device.load(PG).history()).isEqualTo(history);
+        assertThat(changes(PG, Optional.empty(), 2)).containsExactly(low, wide);
+        assertThat(changes(PG, Optional.of(low.range()), 1)).containsExactly(wide);
+        assertThat(changes(PG, Optional.of(wide.range()), 2)).containsExactly(high);
+
+        Payload state = Payload.of(new byte[] {3});
+        writeDurably(
+                new StoreOp.PutState(PG, state),
+                new StoreOp.ForgetChanges(PG),
+                new StoreOp.NoteChanges(PG, List.of(wide), false));
+        reopen();
+        assertThat(device.device.load(PG)).isEqualTo(new GroupContents(List.of(), 0, state));
+        assertThat(changes(PG, Optional.empty(), 5)).containsExactly(wide);
+        writeDurably(new StoreOp.DropGroup(PG));
+        assertThat(changes(PG, Optional.empty(), 5)).isEmpty();
+        assertThat(changes(NEXT_PG, Optional.empty(), 5)).containsExactly(high);
+    }
+
+    private List<ChangedRange> changes(PgId pg, Optional<BlockRange> after, int max) {
+        var page = new CompletableFuture<List<ChangedRange>>();
+        device.device.changes(pg, after, max, Runnable::run, page::complete);
+        return TestDevice.await(page);
+    }
+
+    /** A scrub compares these between replicas, whether their devices compress or not. */
+    @Test
+    void anInspectionByHashesHasThoseOfTheContents() {
+        byte[] bytes = blocks(3, 1).data().toByteArray();
+        Arrays.fill(bytes, 0, Sizes.BLOCK_BYTES, (byte) 7);
+        Arrays.fill(bytes, Sizes.BLOCK_BYTES, 2 * Sizes.BLOCK_BYTES, (byte) 0);
+        Blocks written = Blocks.checksummed(Payload.of(bytes));
+        writeDurably(append(1, range(0, 3), written));
+        var found = new CompletableFuture<Inspection>();
+        device.device.inspectHashes(PG, range(0, 3), Runnable::run, found::complete);
+        assertThat(TestDevice.await(found).checksums())
+                .containsExactly(
+                        BlockHashes.shortOf(written, 0),
+                        Crc32c.OF_ZERO_BLOCK,
+                        BlockHashes.shortOf(written, 2))
+                .isNotEqualTo(written.checksums());
+    }
+
+    /** A rebuild copies only these blocks. Hidden and lost ones are contents too. */
+    @Test
+    void theIndexListsTheStoredBlocks() {
+        ChunkId upper = CHUNK.in(2);
+        writeDurably(append(1, range(14, 4), blocks(4, 1)), trim(2, range(15, 1)));
+        writeDurably(
+                new StoreOp.Copy(PG, new BlockRange(upper, 40, 1), zeros(1)),
+                new StoreOp.Lose(PG, new BlockRange(upper, 4095, 1)));
+        var found = new CompletableFuture<List<BitSet>>();
+        device.device.storedBlocks(
+                PG, List.of(CHUNK, upper, TestDevice.chunk(1)), Runnable::run, found::complete);
+        assertThat(TestDevice.await(found))
+                .map(BitSet::toString)
+                .containsExactly("{14, 16, 17}", "{40, 4095}", "{}");
     }
 
     /** A state may use a quarter of the journal, so this needs one of the default size. */

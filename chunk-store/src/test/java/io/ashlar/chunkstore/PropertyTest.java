@@ -172,7 +172,12 @@ class PropertyTest {
                 set(group, entry.range(), blocks);
             }
             case StoreOp.Copy(_, _, var range, var blocks) -> set(group, range, blocks);
-            case StoreOp.Lose _, StoreOp.Erase _, StoreOp.PutLayout _ ->
+            case StoreOp.Lose _,
+                    StoreOp.Erase _,
+                    StoreOp.PutLayout _,
+                    StoreOp.NoteChanges _,
+                    StoreOp.PutHistory _,
+                    StoreOp.ForgetChanges _ ->
                     throw new AssertionError(op + " is not drawn");
             case StoreOp.Committed(_, long sequence) -> {
                 group.committed = sequence;

@@ -49,7 +49,7 @@ final class FormatInventory {
                             + "Limits|ReservationCodec|PeerQueries|StateFile|LearnState"
                             + "|PeerFrame|Hello|HelloAck|HelloRefused|LinkSignal"
                             + "|DeviceIdentity|Superblock|JournalRecord|SyncMarker|PageMap|FlushStamp"
-                            + "|Keys|BlockRecord|Unit|GroupRecords|Seal|StripeMapCodec))");
+                            + "|Keys|BlockRecord|Unit|GroupRecords|ChangeRecords|Seal|StripeMapCodec))");
 
     private static final List<String> PACKAGES =
             List.of(

@@ -38,6 +38,11 @@ public record ChunkId(VolumeId volume, long layer, long index) implements Compar
                                 new VolumeId(volume.value() - 1), Long.MAX_VALUE, Long.MAX_VALUE));
     }
 
+    /** The greatest possible id below this one, if there is any. */
+    public Optional<ChunkId> previous() {
+        return isOfFirstLayer() ? before(volume, index) : Optional.of(in(layer - 1));
+    }
+
     /** The same chunk in another layer. */
     public ChunkId in(long otherLayer) {
         return new ChunkId(volume, otherLayer, index);

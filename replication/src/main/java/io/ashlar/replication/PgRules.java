@@ -73,6 +73,8 @@ public record PgRules(Set<Rule> off) {
         HELD_COMMITTED,
         /** Reconcile entries are committed like any write. */
         RECONCILE_STABLE,
+        /** The commit point does not advance until a reconcile has appended all its entries. */
+        RECONCILE_WHOLE,
         /** Lease and uncommitted writes are checked after the data was fetched. */
         READ_CHECK,
         /** Reads wait for uncommitted writes on their blocks. */
@@ -149,6 +151,26 @@ public record PgRules(Set<Rule> off) {
         COPY_UNCOMMITTED,
         /** A learner lists its chunks for a comparison only after its earlier writes are stored. */
         LIST_STORED,
+        /** While a replica is missing, the entries that leave a log enter its change record. */
+        RECORD_CHANGES,
+        /** A change record has the ranges of trims too. */
+        RECORD_TRIMS,
+        /** A stored change record counts only if it ends where the log begins. */
+        RECORD_ADJOINS_LOG,
+        /** A change record is used only for a learner that has all entries before it. */
+        RECORD_REACHES,
+        /** A learner keeps its change record up to date if another replica is missing too. */
+        RECORD_TO_LEARNERS,
+        /** A learner's own entries enter its change record when it adopts the primary's log. */
+        RECORD_BRIDGES_LOGS,
+        /** A move between devices copies the change record. */
+        RECORD_MOVES,
+        /** A learner stores its progress only for copies that it has acknowledged. */
+        PROGRESS_ACKNOWLEDGED,
+        /** A resumed catch-up copies what has changed meanwhile in the chunks that it had done. */
+        PROGRESS_AGES,
+        /** A chunk is erased on a learner only if the primary finds it empty under its lock. */
+        ERASE_HELD,
         /** Catch-up copies are sent in order with the stream of writes. */
         COPY_IN_ORDER,
         /** A learner is promoted only when it has caught up. */

@@ -52,6 +52,9 @@ public final class ReplicationCounters {
     /** Bytes copied to learners. */
     public final LongAdder copiedBytes = new LongAdder();
 
+    /** The work of catch-ups: bytes that were copied, trimmed or found equal. */
+    public final LongAdder caughtUpBytes = new LongAdder();
+
     /** Times that catch-up waited for the rate limit or for the learner. */
     public final LongAdder throttled = new LongAdder();
 

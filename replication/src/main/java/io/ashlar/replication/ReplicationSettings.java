@@ -1,6 +1,7 @@
 package io.ashlar.replication;
 
 import io.ashlar.metadata.MetadataClient;
+import io.ashlar.replication.wire.CatchUpMessage;
 import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
@@ -12,6 +13,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
  * @param joinNanos how often a non-member requests to become a learner
  * @param logEntriesMax entries that a group's log retains for catch-up; uncommitted ones are always
  *     retained
+ * @param changedRangesMax the limit of a group's change record, of which it holds at least half
  * @param copyBytes the size of one catch-up message
  * @param copyBytesInFlight the limit of unacknowledged catch-up bytes per group and learner
  * @param learnBytesInFlight the limit of catch-up bytes in flight to one process, over all groups,
@@ -27,6 +29,7 @@ public record ReplicationSettings(
         long resendNanos,
         long joinNanos,
         int logEntriesMax,
+        long changedRangesMax,
         int copyBytes,
         int copyBytesInFlight,
         long learnBytesInFlight,
@@ -42,12 +45,25 @@ public record ReplicationSettings(
                     500 * MILLI,
                     500 * MILLI,
                     2_048,
+                    8 << 20,
                     256 * 1024,
                     4 << 20,
                     32 << 20,
                     3_000 * MILLI,
                     4,
                     16 << 20);
+
+    /**
+     * The ranges of a change record that are read at a time; few in the simulation's short logs.
+     */
+    public int changesPerPage() {
+        return Math.clamp(logEntriesMax / 2, 2, CatchUpMessage.CHANGES_MAX);
+    }
+
+    /** The chunks that a comparison lists at a time. */
+    public int chunksPerPage() {
+        return Math.clamp(logEntriesMax / 32, 1, CatchUpMessage.CHUNKS_MAX);
+    }
 
     public ReplicationSettings withLimits(int entries, int pieceBytes, int pieceBytesInFlight) {
         return with().logEntriesMax(entries)

@@ -20,6 +20,7 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.coding.Fragment;
 import io.ashlar.replication.split.Layout;
+import io.ashlar.simulation.check.CatchUpCost;
 import io.ashlar.simulation.check.Operation;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.workload.Region;
@@ -40,6 +41,7 @@ final class Invariants implements SimDisk.Observer {
     private record Log(DeviceId device, PgId pg) {}
 
     private final SimulatedCluster cluster;
+    private final CatchUpCost cost = new CatchUpCost();
     private final Map<Log, LogEntry> lastEntries = new HashMap<>();
 
     /** Dropped replicas for which no catch-up has started since. */
@@ -61,6 +63,11 @@ final class Invariants implements SimDisk.Observer {
     /** Records the initial configurations. */
     void onFounded(ControlState state) {
         formerConfigs.putAll(state.placementGroups());
+        cost.onState(state);
+    }
+
+    CatchUpCost cost() {
+        return cost;
     }
 
     /**
@@ -84,6 +91,7 @@ final class Invariants implements SimDisk.Observer {
                     }
                     lastEntries.put(log, entry);
                     checkInTime(disk, append);
+                    cost.onApplied(append);
                 }
                 case StoreOp.ReplaceLog replace -> {
                     LogEntry last = lastEntries.get(log);
@@ -110,6 +118,9 @@ final class Invariants implements SimDisk.Observer {
                         StoreOp.Lose _,
                         StoreOp.Erase _,
                         StoreOp.Committed _,
+                        StoreOp.NoteChanges _,
+                        StoreOp.PutHistory _,
+                        StoreOp.ForgetChanges _,
                         StoreOp.TrimLog _ -> {}
             }
         }
@@ -176,6 +187,7 @@ final class Invariants implements SimDisk.Observer {
 
     /** A disk has been restored from an earlier image. */
     void onRestored(SimDisk disk) {
+        cost.onHistoryLost();
         reloaded(disk);
         dropped.removeIf(log -> log.device().equals(disk.id()));
     }
@@ -235,6 +247,7 @@ final class Invariants implements SimDisk.Observer {
             return;
         }
         newestIndexChecked = state.index();
+        cost.onState(state);
         state.placementGroups().values().stream()
                 .filter(config -> config.index() == state.index())
                 .forEach(this::checkNotDropped);

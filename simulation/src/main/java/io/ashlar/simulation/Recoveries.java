@@ -34,6 +34,7 @@ record Recoveries(SimulatedCluster cluster) {
 
     /** Runs the world meanwhile. Nothing else may start a node until it returns. */
     void recover() {
+        cluster.invariants().cost().onHistoryLost();
         SimWorld world = cluster.world();
         world.trace("--- the cluster is recovered");
         List<StoredReplicas> opened = new ArrayList<>();

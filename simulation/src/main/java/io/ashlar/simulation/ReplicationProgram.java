@@ -116,7 +116,7 @@ public final class ReplicationProgram implements NodeProgram {
         SimRandom random = new SimRandom(seed ^ 0x2545F491L);
         ReplicationSettings shipped = ReplicationSettings.DEFAULT;
         return shipped.withLimits(
-                        random.pick(List.of(16, 64, shipped.logEntriesMax())),
+                        random.pick(List.of(16, 4, shipped.logEntriesMax())),
                         random.pick(List.of(8 * 1024, shipped.copyBytes())),
                         random.pick(List.of(16 * 1024, shipped.copyBytesInFlight())))
                 .withStableNanos(random.pick(List.of(100_000_000L, shipped.stableNanos())))
@@ -259,7 +259,7 @@ public final class ReplicationProgram implements NodeProgram {
         public boolean isTeaching() {
             return metadata.state().placementGroups().keySet().stream()
                     .flatMap(pg -> node.group(pg).stream())
-                    .anyMatch(group -> group.status().learners() > 0);
+                    .anyMatch(group -> !group.status().learners().isEmpty());
         }
 
         @Override

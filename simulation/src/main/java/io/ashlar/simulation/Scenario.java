@@ -131,7 +131,7 @@ public enum Scenario {
                                     FaultKind.KILL,
                                     FaultKind.RESTART_AT_ONCE,
                                     FaultKind.POWER_CUT_OF_ALL),
-            Scenario::shortLogs),
+            drawn -> shortLogs(drawn).withReconcileBytes(4096)),
     /** Members that keep restarting, and catch up during writes. */
     LEARNERS(
             drawn ->
@@ -617,7 +617,27 @@ public enum Scenario {
                             FaultKind.FLIP_BITS,
                             FaultKind.KILL,
                             FaultKind.FREEZE_VIEW,
-                            FaultKind.SPLIT_BESIDE_BLIND_NODE)));
+                            FaultKind.SPLIT_BESIDE_BLIND_NODE))),
+    /** Absences that overlap and outlast the logs, while primaries change and replicas move. */
+    LONG_ABSENCES(
+            drawn -> {
+                Options busy = hectic(drawn.on(new Options.Cluster(4, 2, 4, 1, 1)));
+                return busy.under(
+                                busy.load()
+                                        .busy(4, 20 * SimWorld.MILLI, 0.8, SimWorld.SECOND)
+                                        .comparing(1, 0)
+                                        .withChunksPerVolume(6))
+                        .withFaults(
+                                1_500 * SimWorld.MILLI,
+                                6 * SimWorld.SECOND,
+                                FaultKind.KILL,
+                                FaultKind.KILL_TEACHER,
+                                FaultKind.POWER_CUT,
+                                FaultKind.BREAK_STREAMS,
+                                FaultKind.PREFER_ANOTHER,
+                                FaultKind.MOVE_REPLICAS);
+            },
+            drawn -> restless(shortLogs(drawn)));
 
     /** One in this many random runs has the reservation workload. */
     private static final int RUNS_PER_RIVALRY = 4;
@@ -918,6 +938,6 @@ public enum Scenario {
     }
 
     private static ReplicationSettings shortLogs(ReplicationSettings drawn) {
-        return drawn.withLimits(16, 4096, 8192);
+        return drawn.withLimits(4, 4096, 8192);
     }
 }

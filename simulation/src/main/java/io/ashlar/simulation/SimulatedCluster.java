@@ -142,6 +142,7 @@ public final class SimulatedCluster
         log.observe(fences::onState);
         network.observe((from, to, message) -> {
             upgrades.check(from, message);
+            invariants.cost().onSent(from, to, message);
             fences.onSent(from, to, message);
             smallDisks().ifPresent(disks -> disks.invariant().onSent(message));
         });
@@ -981,6 +982,11 @@ public final class SimulatedCluster
                 restart(node.id());
             }
         }
+    }
+
+    /** Exempts the run from the check for needless comparisons, for a test that causes some. */
+    public void expectComparisons() {
+        invariants.cost().onRecordsLost();
     }
 
     /** Cuts power to all nodes at once, and restarts them. */

@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A learner's disk is far behind with its writes, and hosts then discard those chunks. It must not
@@ -55,11 +57,13 @@ final class QueuedWritesTest {
     private static final long SHORT = 20 * SimWorld.SECOND;
     private static final long LONG = 120 * SimWorld.SECOND;
 
-    @Test
-    void theLearnerEndsWithoutTheDiscardedChunks() {
-        assertThat(SEEDS).noneMatch(seed -> keepsDiscardedChunks(seed, PgRules.ALL));
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void theLearnerEndsWithoutTheDiscardedChunks(int format) {
+        assertThat(SEEDS).noneMatch(seed -> keepsDiscardedChunks(seed, format, PgRules.ALL));
     }
 
+    /** From version 5 on, the learner also refuses to start on the delayed request. */
     @Test
     void withoutTheRuleItKeepsThem() {
         PgRules mutant = PgRules.without(PgRules.Rule.LIST_STORED);
@@ -69,21 +73,23 @@ final class QueuedWritesTest {
     /** A scrub may find the discarded chunks before the run ends. */
     private static boolean replicasDiffer(long seed, PgRules rules) {
         try {
-            return keepsDiscardedChunks(seed, rules);
+            return keepsDiscardedChunks(seed, 4, rules);
         } catch (Violation found) {
             assertThat(found).hasMessageStartingWith("R4: a scrub saw intact copies that differ");
             return true;
         }
     }
 
-    private static boolean keepsDiscardedChunks(long seed, PgRules rules) {
+    private static boolean keepsDiscardedChunks(long seed, int format, PgRules rules) {
         ReplicationSettings shipped = ReplicationSettings.DEFAULT;
         var settings =
                 shipped.withLimits(LOG_ENTRIES, shipped.copyBytes(), shipped.copyBytesInFlight());
+        Options options =
+                CalmOptions.of(seed, new Options.Cluster(3, 1, 3, 1, 1)).with(SLOW_WRITES);
         SimulatedCluster cluster =
                 new SimulatedCluster(
                         seed,
-                        CalmOptions.of(seed, new Options.Cluster(3, 1, 3, 1, 1)).with(SLOW_WRITES),
+                        options.with(options.operation().withFirstFormat(format)),
                         new ReplicationProgram(rules, settings),
                         false);
         cluster.world().runFor(SimWorld.SECOND);

@@ -306,6 +306,11 @@ final class RollbackRun {
             cluster.world().runFor(10 * SECOND);
         }
         cluster.convergence().await(CONVERGE_NANOS);
+        if (hasRot()) {
+            // A catch-up leaves unchanged blocks as they are. The scrub fails on intact ones that
+            // differ.
+            cluster.convergence().scrubEverything(CONVERGE_NANOS);
+        }
         cluster.invariants().checkReplicasEqual();
     }
 

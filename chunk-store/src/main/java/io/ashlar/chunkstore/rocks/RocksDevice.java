@@ -1,5 +1,6 @@
 package io.ashlar.chunkstore.rocks;
 
+import io.ashlar.chunkstore.ChangedRange;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.chunkstore.DeviceConfig;
@@ -74,6 +75,8 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -672,6 +675,35 @@ public final class RocksDevice implements ChunkDevice {
     }
 
     @Override
+    public void storedBlocks(
+            PgId pg, List<ChunkId> listed, Executor executor, Consumer<List<BitSet>> done) {
+        List<ChunkId> requested = List.copyOf(listed);
+        answerUnlessFailed(
+                null,
+                0,
+                executor,
+                done,
+                _ -> {
+                    List<BitSet> blocks = new ArrayList<>();
+                    for (ChunkId chunk : requested) {
+                        blocks.add(chunks.storedBlocks(pg, chunk));
+                    }
+                    return blocks;
+                });
+    }
+
+    @Override
+    public void changes(
+            PgId pg,
+            Optional<BlockRange> after,
+            int max,
+            Executor executor,
+            Consumer<List<ChangedRange>> done) {
+        Check.argument(max > 0, "%s ranges", max);
+        answerUnlessFailed(null, 0, executor, done, _ -> records.changes().list(pg, after, max));
+    }
+
+    @Override
     public void digest(PgId pg, ChunkId chunk, Executor executor, Consumer<Long> done) {
         answerUnlessFailed(null, 0, executor, done, scratch -> chunks.digest(scratch, pg, chunk));
     }
@@ -682,6 +714,15 @@ public final class RocksDevice implements ChunkDevice {
         int bytes = range.count() * Sizes.BLOCK_BYTES;
         answerUnlessFailed(
                 null, bytes, executor, done, scratch -> chunks.inspect(scratch, pg, range));
+    }
+
+    @Override
+    public void inspectHashes(
+            PgId pg, BlockRange range, Executor executor, Consumer<Inspection> done) {
+        PendingWrite.checkRange(range);
+        int bytes = range.count() * Sizes.BLOCK_BYTES;
+        answerUnlessFailed(
+                null, bytes, executor, done, scratch -> chunks.inspectHashes(scratch, pg, range));
     }
 
     @Override

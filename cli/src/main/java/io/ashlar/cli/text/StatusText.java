@@ -36,7 +36,7 @@ public final class StatusText {
         text.format("failover", "%s timers", status.failoverTimers());
         text.add("groups", groups.total() + ": " + counts(groups));
         groups.reasons().forEach((reason, count) -> text.add("", count + ": " + reason));
-        text.add("copying", copying(status.copying()));
+        addCopying(text, status.copying());
         text.format(
                 "space",
                 "%s used of %s, including redundancy",
@@ -85,9 +85,9 @@ public final class StatusText {
         return Objects.requireNonNullElse(status.healthCodes(), List.of());
     }
 
-    private static @Nullable String copying(Schemas.@Nullable Copying copying) {
+    private static void addCopying(Fields text, Schemas.@Nullable Copying copying) {
         if (copying == null) {
-            return null;
+            return;
         }
         Long seconds = copying.secondsLeft();
         String pace =
@@ -97,8 +97,16 @@ public final class StatusText {
                                 .formatted(
                                         Progress.size(copying.bytesPerSecond()),
                                         Progress.time(seconds));
-        return "%s replicas, %s; %s"
-                .formatted(copying.replicas(), Progress.size(copying.bytesLeft()), pace);
+        text.format(
+                "copying",
+                "%s replicas, %s; %s",
+                copying.replicas(),
+                Progress.size(copying.bytesLeft()),
+                pace);
+        for (var each :
+                Objects.requireNonNullElse(copying.methods(), List.<Schemas.CopyMethod>of())) {
+            text.format("", "%s %s: %s", each.replicas(), each.method(), each.reason());
+        }
     }
 
     /** All volumes if there are few, otherwise only the unhealthy ones. */

@@ -9,7 +9,7 @@ import { capacityCard, ioCard } from "../components/history.js";
 import { Table } from "../components/table.js";
 import { anchor, bar, card, loaded, pageHeading, volumeAnchor } from "../components/widgets.js";
 import { clusterActivity, pollClusterActivity, rates } from "../core/activity.js";
-import { bytes, bytesPerSecond, millis, number } from "../core/format.js";
+import { age, bytes, bytesPerSecond, count, millis, number } from "../core/format.js";
 import { html } from "../core/libraries.js";
 
 const BUSIEST_COUNT = 5;
@@ -54,7 +54,8 @@ export function overviewPage({ poller, session }) {
   const io = ioCard("I/O of all volumes", poller, "/v1/history", clusterActivity);
   const space = capacityCard(poller, capacity);
   return () =>
-    html`${pageHeading("Overview")} ${loaded(status, tiles)} ${card("Health", loaded(session.health, conditions))}
+    html`${pageHeading("Overview")} ${loaded(status, (current) => html`${tiles(current)} ${copying(current)}`)}
+      ${card("Health", loaded(session.health, conditions))}
       ${io()} ${space()}
       <div class="columns">
         ${card("Busiest volumes", loaded(activity, busiest))}
@@ -86,6 +87,22 @@ function tiles({ nodes, volumes, placementGroups: groups, space, leader }) {
     ${tile("Raw capacity used", bytes(space.usedBytes), `of ${bytes(space.capacityBytes)}`, bar(space.usedBytes, space.capacityBytes))}
     ${tile("Volumes", number(volumes.length), `${bytes(provisioned)} provisioned`)}
   </dl>`;
+}
+
+/** @param {Status} status */
+function copying({ copying: work }) {
+  if (!work) return "";
+  const pace = work.bytesPerSecond
+    ? `${bytesPerSecond(work.bytesPerSecond)}, about ${age(work.secondsLeft)} left`
+    : "no rate measured yet";
+  return card(
+    "Replicas catching up",
+    html`<p>${bytes(work.bytesLeft)} of ${bytes(work.bytes)} left for ${count(work.replicas, "replica")}; ${pace}</p>
+      ${bar(work.bytes - work.bytesLeft, work.bytes)}
+      <ul>
+        ${(work.methods ?? []).map((each) => html`<li>${number(each.replicas)} ${each.method}: ${each.reason}</li>`)}
+      </ul>`,
+  );
 }
 
 /**

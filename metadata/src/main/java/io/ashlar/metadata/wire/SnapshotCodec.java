@@ -41,7 +41,7 @@ public final class SnapshotCodec {
      * keys; since 21 a node can have several portals; since 22 hosts have NVMe keys, and nodes
      * claim ranges of controller ids; since 23 there are health mutes; since 24 format versions;
      * since 25 the last recovery; since 26 a protobuf section, which takes all later additions;
-     * since 27 that has the fields of format version 3, and since 28 those of version 4.
+     * since 27 that has the fields of format version 3, and each later one those of the next.
      */
     private static final int VERSION = FormatVersion.NEWEST.state();
 

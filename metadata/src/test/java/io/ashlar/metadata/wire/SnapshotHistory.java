@@ -157,7 +157,8 @@ final class SnapshotHistory {
                     SnapshotHistory::withRecovery,
                     SnapshotHistory::withProtobufSection,
                     SnapshotHistory::withFormatVersion3,
-                    SnapshotHistory::withFormatVersion4);
+                    SnapshotHistory::withFormatVersion4,
+                    SnapshotHistory::withFormatVersion5);
 
     static final int NEWEST = OLDEST + LATER.size();
 
@@ -534,6 +535,13 @@ final class SnapshotHistory {
         Command registration = new ClusterCommand.RegisterNode(Fixture.node(65, 1, "rack", 0));
         return after(
                 snapshot, new ClusterCommand.Announce(registration, new Build("0.2.0+1", 1, 2)));
+    }
+
+    /** Format version 5, and a value in each field that it adds. */
+    private static Snapshot withFormatVersion5(Snapshot snapshot) {
+        ControlState state = snapshot.state();
+        return new Snapshot(
+                state.withVersions(state.versions().withActive(5)), snapshot.sessions());
     }
 
     /** Format version 4, and a value in each field that it adds. */

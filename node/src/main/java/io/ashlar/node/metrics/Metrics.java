@@ -1,11 +1,13 @@
 package io.ashlar.node.metrics;
 
 import com.sun.management.ThreadMXBean;
+import io.ashlar.api.Schemas;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.QueueActivity;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.WallClock;
 import io.ashlar.control.health.VolumeMetrics;
+import io.ashlar.control.views.CopyingViews;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.replication.ReplicationCounters;
@@ -29,11 +31,15 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /** The node's metrics, in Prometheus' text format. */
 public final class Metrics implements AutoCloseable {
@@ -45,6 +51,9 @@ public final class Metrics implements AutoCloseable {
     private final LatencyMetrics latencies;
 
     private final WallClock wallClock;
+
+    /** Subjects that nothing else references. The registry holds them only weakly. */
+    private final List<Object> subjects = new ArrayList<>();
 
     public Metrics(
             ProcessId self,
@@ -159,6 +168,45 @@ public final class Metrics implements AutoCloseable {
                 "ashlar.groups.leads",
                 groups.primaryTerms,
                 "times that this node became a primary");
+    }
+
+    /** Adds the catch-ups that this node serves as primary. */
+    public void addCopying(Supplier<Optional<Schemas.Copying>> copying) {
+        subjects.add(copying);
+        var meters = of(copying);
+        meters.bytes(
+                "ashlar.catchup.left",
+                c -> c.get().map(Schemas.Copying::bytesLeft).orElse(0L),
+                "estimated bytes that this node's primaries have yet to copy or compare");
+        meters.bytes(
+                "ashlar.catchup.rate",
+                c -> c.get().map(Schemas.Copying::bytesPerSecond).orElse(0L),
+                "bytes per second that they have copied or compared, over the last minute");
+        meters.gauge(
+                "ashlar.catchup.left.seconds",
+                c -> c.get().map(Metrics::secondsLeft).orElse(0.0),
+                "time left at that rate; NaN without a rate");
+        for (String method : CopyingViews.METHODS) {
+            of(copying)
+                    .with("method", method)
+                    .gauge(
+                            "ashlar.catchup.replicas",
+                            c -> c.get().map(all -> replicas(all, method)).orElse(0),
+                            "replicas that catch up from this node");
+        }
+    }
+
+    private static double secondsLeft(Schemas.Copying copying) {
+        Long seconds = copying.secondsLeft();
+        return seconds == null ? Double.NaN : seconds;
+    }
+
+    private static int replicas(Schemas.Copying copying, String method) {
+        return Stream.ofNullable(copying.methods())
+                .flatMap(List::stream)
+                .filter(each -> each.method().equals(method))
+                .mapToInt(Schemas.CopyMethod::replicas)
+                .sum();
     }
 
     private void addVolumes(VolumeCounters volumes) {

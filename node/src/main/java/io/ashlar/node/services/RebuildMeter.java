@@ -16,6 +16,7 @@ import io.ashlar.replication.GroupStatus;
 import io.ashlar.replication.service.ReplicationNode;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +25,9 @@ import java.util.function.Supplier;
 
 /**
  * Estimates how much this node's primaries have yet to copy to learners, and measures how fast they
- * do. A replica is taken to be as large as the mean of its pool on this node. Confined to one
- * shard, except for {@link #current}.
+ * do. What a returning replica has missed is known. For a rebuild or comparison, a replica is taken
+ * to be as large as the mean of its pool on this node. Confined to one shard, except for {@link
+ * #current}.
  */
 public final class RebuildMeter {
     private static final long TICK_NANOS = Duration.ofSeconds(1).toNanos();
@@ -33,7 +35,7 @@ public final class RebuildMeter {
     /** The rate is the mean over this many ticks. */
     private static final int SAMPLES_MAX = 60;
 
-    private record Sample(long nanos, long copiedBytes) {}
+    private record Sample(long nanos, long doneBytes) {}
 
     private final NodeId self;
     private final Supplier<ControlState> view;
@@ -81,14 +83,15 @@ public final class RebuildMeter {
         }
         ControlState state = view.get();
         boolean isCopying =
-                state.placementGroups().values().stream().anyMatch(g -> missing(state, g) > 0);
+                state.placementGroups().values().stream()
+                        .anyMatch(g -> !missing(state, g).isEmpty());
         if (!isCopying) {
             samples.clear();
             blocks.clear();
         } else if (samples.size() == SAMPLES_MAX) {
             samples.removeFirst();
         }
-        samples.addLast(new Sample(clock.nanos(), groups.counters().copiedBytes.sum()));
+        samples.addLast(new Sample(clock.nanos(), groups.counters().caughtUpBytes.sum()));
         current = isCopying && !blocks.isEmpty() ? Optional.of(estimate(state)) : Optional.empty();
         if (isCopying) {
             List<ChunkDevice> working = devices.get();
@@ -102,15 +105,15 @@ public final class RebuildMeter {
     }
 
     /** The replicas that this node has to copy as the group's primary. */
-    private int missing(ControlState state, PgConfig group) {
-        int missing = 0;
+    private List<NodeId> missing(ControlState state, PgConfig group) {
+        List<NodeId> missing = new ArrayList<>();
         if (group.primary().equals(self)) {
             for (NodeId target : group.targets()) {
                 NodeRecord node = state.nodes().get(target);
                 if (node != null
                         && !group.members().containsKey(target)
                         && groups.isReachable(node.process())) {
-                    missing++;
+                    missing.add(target);
                 }
             }
         }
@@ -119,22 +122,42 @@ public final class RebuildMeter {
 
     private Schemas.Copying estimate(ControlState state) {
         Map<Integer, Long> replicaBytes = replicaBytesByPool(state);
+        List<Schemas.CopyMethod> methods = new ArrayList<>();
         int replicas = 0;
         long total = 0;
         long bytesLeft = 0;
         for (GroupStatus status : groups.groups()) {
             PgConfig group = state.placementGroups().get(status.pg());
-            int missing = group == null ? 0 : missing(state, group);
-            long bytes = missing * replicaBytes.getOrDefault(status.pg().pool(), 0L);
-            replicas += missing;
-            total += bytes;
-            bytesLeft += Math.max(0, bytes - status.learnBytesDone());
+            long whole = replicaBytes.getOrDefault(status.pg().pool(), 0L);
+            for (NodeId node : group == null ? List.<NodeId>of() : missing(state, group)) {
+                GroupStatus.Learner learner =
+                        status.learners().stream()
+                                .filter(each -> each.node().equals(node))
+                                .findFirst()
+                                .orElse(null);
+                replicas++;
+                if (learner == null) {
+                    methods.add(CopyingViews.waiting(1));
+                    total += whole;
+                    bytesLeft += whole;
+                } else {
+                    long compared = learner.method().isFull() ? whole : 0;
+                    methods.add(
+                            learner.isOutranked()
+                                    ? CopyingViews.OUTRANKED
+                                    : CopyingViews.describe(learner.method()));
+                    total += compared + learner.missedBytesDone() + learner.missedBytesLeft();
+                    bytesLeft +=
+                            Math.max(0, compared - learner.comparedBytes())
+                                    + learner.missedBytesLeft();
+                }
+            }
         }
         Sample first = samples.getFirst();
         Sample last = samples.getLast();
         double seconds = Math.max(1, (last.nanos - first.nanos) / 1e9);
-        long rate = (long) ((last.copiedBytes - first.copiedBytes) / seconds);
-        return CopyingViews.estimate(replicas, total, bytesLeft, rate);
+        long rate = (long) ((last.doneBytes - first.doneBytes) / seconds);
+        return CopyingViews.estimate(replicas, total, bytesLeft, rate, methods);
     }
 
     private Map<Integer, Long> replicaBytesByPool(ControlState state) {

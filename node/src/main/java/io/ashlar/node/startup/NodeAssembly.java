@@ -481,6 +481,7 @@ public final class NodeAssembly implements AutoCloseable {
                         clock,
                         data.shard);
         opened("rebuild meter", rebuilds.start()::run);
+        metrics.addCopying(rebuilds::current);
         HistoryStore history = opened("history store", new HistoryStore(home));
 
         int nearlyFull = configuration.limits().deviceNearlyFullPercent();

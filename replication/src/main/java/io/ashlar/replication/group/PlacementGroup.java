@@ -8,6 +8,7 @@ import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.metadata.jobs.JobBoard;
 import io.ashlar.metadata.jobs.JobKind;
@@ -31,13 +32,14 @@ import io.ashlar.replication.group.primary.Membership;
 import io.ashlar.replication.group.primary.Primary;
 import io.ashlar.replication.group.primary.RequestOrigin;
 import io.ashlar.replication.group.replica.GroupContext;
-import io.ashlar.replication.group.replica.LearnState;
 import io.ashlar.replication.group.replica.Proposals;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.secondary.Follower;
+import io.ashlar.replication.group.secondary.Learning;
 import io.ashlar.replication.group.secondary.LocalReads;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
+import io.ashlar.replication.wire.CatchUpMessage;
 import io.ashlar.replication.wire.ForwardMessage;
 import io.ashlar.replication.wire.GroupMessage;
 import io.ashlar.replication.wire.ReconcileAfterSplit;
@@ -86,6 +88,7 @@ public final class PlacementGroup {
     private final Replica replica;
     private final ReplicaLocation location;
     private final Follower follower;
+    private final Learning learning;
     private @Nullable JobBoard jobsSeen;
 
     private @Nullable PgConfig config;
@@ -132,7 +135,14 @@ public final class PlacementGroup {
         this.environment = environment;
         this.shard = shard;
         this.device = new ReplicaDevice(holder, shard);
-        this.replica = new Replica(id, device, shard, environment.settings().logEntriesMax());
+        this.replica =
+                new Replica(
+                        id,
+                        device,
+                        shard,
+                        environment.settings(),
+                        environment.rules(),
+                        this::keepsChanges);
         this.proposals = new Proposals(id, environment, shard, replica, this::settleProposals);
         this.context =
                 new GroupContext(
@@ -145,6 +155,7 @@ public final class PlacementGroup {
                         this::leave,
                         this::markActive);
         this.follower = new Follower(context, this::epoch, this::mayAnswer);
+        this.learning = follower.learning();
         this.membership = new Membership(context);
         this.location = new ReplicaLocation(context, placement, device);
         this.removal = new ReplicaRemoval(context, follower, location);
@@ -203,9 +214,7 @@ public final class PlacementGroup {
                 epoch,
                 replica.lastSequence(),
                 replica.committed(),
-                active == null ? 0 : active.catchUps().count(),
-                active == null ? 0 : active.catchUps().bytesLeft(),
-                active == null ? 0 : active.catchUps().copiedBytes());
+                active == null ? List.of() : active.catchUps().statuses());
     }
 
     /** Empty unless this process is the serving primary. */
@@ -289,6 +298,22 @@ public final class PlacementGroup {
         return context.isPoolDeleted()
                 && location.isSettled()
                 && (removal.isDropped() || replica.device().failure().isPresent());
+    }
+
+    /**
+     * Whether a replica may be missing, so that the change record is needed. A view that lags
+     * behind the primary's messages cannot tell.
+     */
+    private boolean keepsChanges() {
+        PgConfig current = config;
+        Pool pool = context.view().pools().get(id.pool());
+        return context.view().versions().active() >= CatchUpMessage.FORMAT_VERSION
+                && environment.rules().has(Rule.RECORD_CHANGES)
+                && (current == null
+                        || pool == null
+                        || epoch > current.epoch()
+                        || !current.isMember(environment.self())
+                        || !current.isWhole(pool));
     }
 
     // ---- configuration
@@ -481,6 +506,9 @@ public final class PlacementGroup {
         }
         proposals.onTick(now);
         kept.onTick(now);
+        if (current.isMember(environment.self()) && !resignation.isInProgress()) {
+            replica.updateChangeRecord();
+        }
         if (!resignation.isInProgress()) {
             replica.device()
                     .failure()
@@ -648,7 +676,7 @@ public final class PlacementGroup {
 
     private void join(PgConfig current, long now) {
         // The request describes the log in memory, and the device may still refuse a queued write.
-        if (follower.isLearning(now)
+        if (learning.isActive(now)
                 || replica.hasWritesInFlight()
                 || now - joinedNanos < environment.settings().joinNanos()
                 || !recoverReplica()) {
@@ -660,7 +688,7 @@ public final class PlacementGroup {
         }
         if (location.leaveSlowDevice()
                 || location.leaveWrongClass()
-                || (follower.lacksSpace() && location.leaveFullDevice())) {
+                || (learning.lacksSpace() && location.leaveFullDevice())) {
             follower.onDeviceSwitched();
             replica.onDeviceSwitched();
             return;
@@ -669,30 +697,15 @@ public final class PlacementGroup {
             environment.joinDelay().end();
         }
         if (location.isEmptyOnWrongClass()
-                || follower.waitsForSpace(now)
-                || environment.isKeptOut(id, environment.self().node(), device.id())
+                || learning.waitsForSpace(now)
+                || environment.isKeptOut(
+                        id, environment.self().node(), device.id(), learning.resumes())
                 || environment
                         .joinDelay()
                         .delays(current, context.inSyncMin(), environment.leases()::isLeaving)) {
             return;
         }
-        LearnState learn = replica.learnState();
-        environment
-                .transport()
-                .send(
-                        Lane.DATA,
-                        current.primary(),
-                        new GroupMessage.Join(
-                                id,
-                                follower.nextJoinId(),
-                                current.targetsIndex(),
-                                environment.learnShare().of(context.view()),
-                                replica.device().id(),
-                                replica.log(),
-                                replica.committed(),
-                                learn == null ? -1 : learn.trusted(),
-                                learn != null && learn.allDirty(),
-                                learn == null ? List.of() : learn.dirty()));
+        environment.transport().send(Lane.DATA, current.primary(), learning.joinRequest(current));
     }
 
     /** Whether the replica accepts writes. After a failure it is reloaded from its device first. */
@@ -702,7 +715,7 @@ public final class PlacementGroup {
         }
         follower.stop();
         if (location.leaveFullDevice()) {
-            follower.forgetJoins();
+            learning.forgetJoins();
         }
         return replica.recover();
     }
@@ -734,16 +747,21 @@ public final class PlacementGroup {
                     onMessage(from, request);
                 }
             }
-            case GroupMessage.LearnStart start -> onLearnStart(from, start);
-            case GroupMessage.Copy copy -> {
-                if (acceptsEpoch(copy.epoch(), copy.primaryEpoch())) {
-                    follower.onCopy(from, copy);
+            case GroupMessage.LearnStart start -> {
+                if (mayStartLearning(from, start)) {
+                    learning.onStart(from, start);
                 }
             }
-            case GroupMessage.LearnWait wait -> follower.onLearnWait(from, wait);
+            case CatchUpMessage other -> onCatchUpMessage(from, other);
+            case GroupMessage.Copy copy -> {
+                if (acceptsEpoch(copy.epoch(), copy.primaryEpoch())) {
+                    learning.onCopy(from, copy);
+                }
+            }
+            case GroupMessage.LearnWait wait -> learning.onWait(from, wait);
             case GroupMessage.LearnDone done -> {
                 if (acceptsEpoch(done.epoch(), done.primaryEpoch())) {
-                    follower.onLearnDone(from, done);
+                    learning.onDone(from, done);
                 }
             }
             case GroupMessage.CommitNote note -> {
@@ -779,7 +797,9 @@ public final class PlacementGroup {
             case GroupMessage.Returned returned ->
                     withPrimary(active -> active.readLeases().onReturned(from, returned));
             case ScrubMessage.ListChunks request -> follower.onListChunks(from, request);
-            case ScrubMessage.Inspect request -> follower.onInspect(from, request);
+            case ScrubMessage.Inspect request -> follower.onInspect(from, request, request.range());
+            case ScrubMessage.InspectHashes request ->
+                    follower.onInspect(from, request, request.range());
             case ScrubMessage.Chunks answer ->
                     withPrimary(active -> active.scrub().onChunks(from, answer));
             case ScrubMessage.Inspected answer ->
@@ -801,16 +821,35 @@ public final class PlacementGroup {
         }
     }
 
-    private void onLearnStart(ProcessId from, GroupMessage.LearnStart start) {
-        follower.endSupersededCatchUp(from, start);
-        // During a move, this answers a join from before the last promotion.
-        if (acceptsEpoch(start.epoch(), start.primaryEpoch())
-                && !location.isMoving()
-                && !kept.awaitsView(config, start.primaryEpoch(), start.match())
-                && !kept.isKept(config)) {
-            removal.markInUse();
-            follower.onLearnStart(from, start);
+    private void onCatchUpMessage(ProcessId from, CatchUpMessage message) {
+        if (message instanceof CatchUpMessage.ResumableStart resumable) {
+            GroupMessage.LearnStart start = resumable.start();
+            if (mayStartLearning(from, start)) {
+                learning.onStart(from, resumable);
+            } else {
+                var refusal = new CatchUpMessage.Aborted(id, start.primaryEpoch(), start.learnId());
+                environment.transport().send(Lane.DATA, from.node(), refusal);
+            }
+        } else if (primary != null) {
+            primary.catchUps().onMessage(from, message);
+        } else if (message instanceof CatchUpMessage.OfAttempt request) {
+            learning.onMessage(from, request);
         }
+    }
+
+    private boolean mayStartLearning(ProcessId from, GroupMessage.LearnStart start) {
+        learning.endSuperseded(from, start);
+        // During a move, this answers a join from before the last promotion.
+        boolean may =
+                acceptsEpoch(start.epoch(), start.primaryEpoch())
+                        && !location.isMoving()
+                        && !kept.awaitsView(config, start.primaryEpoch(), start.match())
+                        && !kept.isKept(config)
+                        && learning.accepts(start);
+        if (may) {
+            removal.markInUse();
+        }
+        return may;
     }
 
     /**

@@ -115,7 +115,7 @@ final class ReplicaRemoval {
         mayHold = false;
         environment.counters().dropped.increment();
         follower.stop();
-        follower.forgetJoins();
+        follower.learning().forgetJoins();
         replica.drop(stored -> {
             mayHold |= !stored;
             isDropped = !mayHold;

@@ -84,19 +84,23 @@ public record Slowness(List<SlowComponent> components, Set<DeviceId> overdue, De
     /**
      * Whether a target must not join: its device hangs; or it is slow or has hung recently, and the
      * group has its minimum without it.
+     *
+     * @param resumes whether it continues a catch-up. That does not wait for the hold-down, since
+     *     its own copies may have caused the hang
      */
     public boolean excludes(
             ControlState state,
             PgId pg,
             NodeId node,
             DeviceId device,
+            boolean resumes,
             Predicate<ProcessId> isLeaving) {
         PgConfig group = state.placementGroups().get(pg);
         Pool pool = state.pools().get(pg.pool());
         if (hangs.isHung(node, device)) {
             return true;
         }
-        return (affects(node, device) || hangs.isAvoided(node, device))
+        return (affects(node, device) || (!resumes && hangs.isAvoided(node, device)))
                 && group != null
                 && pool != null
                 && group.targets().contains(node)

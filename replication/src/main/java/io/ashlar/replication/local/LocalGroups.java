@@ -1,5 +1,6 @@
 package io.ashlar.replication.local;
 
+import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
@@ -8,6 +9,7 @@ import io.ashlar.replication.GroupStatus;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.group.PlacementGroup;
 import io.ashlar.replication.group.shared.GroupEnvironment;
+import io.ashlar.replication.wire.CatchUpMessage;
 import io.ashlar.replication.wire.GroupMessage;
 import io.ashlar.replication.wire.ReconcileAfterSplit;
 import java.util.ArrayList;
@@ -106,10 +108,20 @@ public final class LocalGroups {
         ShardGroups groups = of(message.pg());
         if (message instanceof ReconcileAfterSplit request) {
             groups.shard.execute(() -> groups.onReconcileAfterSplit(from, request));
-        } else if (!(message instanceof GroupMessage.Join join
-                && environment.isKeptOut(join.pg(), from.node(), join.device()))) {
+        } else if (!isKeptOut(from.node(), message)) {
             withGroup(message.pg(), group -> group.onMessage(from, message), () -> {});
         }
+    }
+
+    private boolean isKeptOut(NodeId node, GroupMessage message) {
+        return switch (message) {
+            case GroupMessage.Join join ->
+                    environment.isKeptOut(join.pg(), node, join.device(), false);
+            case CatchUpMessage.ResumableJoin request ->
+                    environment.isKeptOut(
+                            request.pg(), node, request.join().device(), request.resumes());
+            default -> false;
+        };
     }
 
     /** A stream to a process was established. */

@@ -75,6 +75,7 @@ record ReplicaDeletion(ChunkDevice device, Layouts layouts) {
                     List.of(
                             new StoreOp.ReplaceLog(pg, List.of()),
                             new StoreOp.Committed(pg, 0),
+                            new StoreOp.ForgetChanges(pg),
                             new StoreOp.PutState(pg, Payload.EMPTY),
                             new StoreOp.PutLayout(pg, layout.encode())),
                     () -> eraseAfter(Optional.empty()));

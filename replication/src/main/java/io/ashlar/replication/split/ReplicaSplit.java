@@ -1,5 +1,6 @@
 package io.ashlar.replication.split;
 
+import io.ashlar.chunkstore.ChangedRange;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.GroupContents;
@@ -8,19 +9,33 @@ import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.chunkstore.WriteResult;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Striping;
+import io.ashlar.replication.group.replica.ChangeCursor;
 import io.ashlar.replication.group.replica.LearnState;
+import io.ashlar.replication.wire.CatchUpProgress;
+import io.ashlar.replication.wire.ChangeHistory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
  * Splits one stored replica. Each child gets the parent's home, commit point and state, and the end
- * of its log. The parent's layout is written last, so after a crash the split is repeated.
+ * of its log; or the whole log and its part of the change record, if there is one. The parent's
+ * layout is written last, so after a crash the split is repeated.
  */
 final class ReplicaSplit {
     /** How many committed entries a child inherits, for replicas that are slightly behind. */
     private static final int COMMITTED_ENTRIES = 128;
+
+    private static final int RECORD_PAGE_RANGES = 4_096;
+
+    /** Hosts wait for the split, so the children get no change record if it is larger. */
+    private static final int RECORD_PAGES_MAX = 64;
 
     private final ChunkDevice device;
     private final Layouts layouts;
@@ -90,16 +105,96 @@ final class ReplicaSplit {
         }
         if (children.isEmpty()) {
             finish();
+        } else if (ChangeHistory.decode(contents.history()).adjoins(contents.log())) {
+            new RecordSplit(contents, children).next();
+        } else {
+            for (PgId child : children) {
+                device.write(
+                        creation(contents, child, inheritedLog(contents, child)),
+                        executor,
+                        result -> onChildWritten(child, result));
+            }
         }
-        for (PgId child : children) {
+    }
+
+    private List<StoreOp> creation(GroupContents contents, PgId child, List<LogEntry> log) {
+        return List.of(
+                new StoreOp.ReplaceLog(child, log),
+                new StoreOp.Committed(child, contents.committed()),
+                new StoreOp.PutState(child, contents.state()),
+                new StoreOp.PutLayout(child, next.encode()));
+    }
+
+    /**
+     * Creates the children with the record's first page, and gives them its history with the last.
+     * A child whose record stays incomplete is valid without one.
+     */
+    private final class RecordSplit {
+        private final GroupContents contents;
+        private final ChangeCursor cursor =
+                new ChangeCursor(
+                        device, parent, CatchUpProgress.FIRST_CHUNK, RECORD_PAGE_RANGES, executor);
+        private int pages;
+
+        /** The result of each child's creation. */
+        private final Map<PgId, WriteResult> created = new ConcurrentHashMap<>();
+
+        private final List<PgId> children;
+        private final Set<PgId> incomplete = ConcurrentHashMap.newKeySet();
+        private final AtomicInteger writing = new AtomicInteger();
+
+        RecordSplit(GroupContents contents, List<PgId> children) {
+            this.contents = contents;
+            this.children = children;
+        }
+
+        void next() {
+            cursor.next(page -> {
+                writing.set(children.size() + 1);
+                children.forEach(child -> write(child, page));
+                onWritten();
+            });
+        }
+
+        private void write(PgId child, List<ChangedRange> page) {
+            List<ChangedRange> own =
+                    page.stream()
+                            .filter(change -> next.holds(child, change.range().chunk().index()))
+                            .toList();
+            boolean exists = created.containsKey(child);
+            if (incomplete.contains(child) || (exists && own.isEmpty() && !cursor.isAtEnd())) {
+                onWritten();
+                return;
+            }
+            List<StoreOp> ops =
+                    new ArrayList<>(exists ? List.of() : creation(contents, child, contents.log()));
+            ops.add(new StoreOp.NoteChanges(child, own, true));
+            ops.add(
+                    new StoreOp.PutHistory(
+                            child,
+                            cursor.isAtEnd() ? contents.history() : ChangeHistory.NONE.encode()));
             device.write(
-                    List.of(
-                            new StoreOp.ReplaceLog(child, inheritedLog(contents, child)),
-                            new StoreOp.Committed(child, contents.committed()),
-                            new StoreOp.PutState(child, contents.state()),
-                            new StoreOp.PutLayout(child, next.encode())),
+                    ops,
                     executor,
-                    result -> onChildWritten(child, result));
+                    result -> {
+                        created.putIfAbsent(child, result);
+                        if (!(result instanceof WriteResult.Durable)) {
+                            incomplete.add(child);
+                        }
+                        onWritten();
+                    });
+        }
+
+        private void onWritten() {
+            if (writing.decrementAndGet() > 0) {
+                return;
+            }
+            if (cursor.isAtEnd() || ++pages == RECORD_PAGES_MAX) {
+                children.forEach(
+                        child -> onChildWritten(child, Objects.requireNonNull(created.get(child))));
+            } else {
+                next();
+            }
         }
     }
 

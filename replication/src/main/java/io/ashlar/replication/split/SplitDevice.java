@@ -1,5 +1,6 @@
 package io.ashlar.replication.split;
 
+import io.ashlar.chunkstore.ChangedRange;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.chunkstore.GroupContents;
@@ -21,6 +22,7 @@ import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.data.Payload;
 import io.ashlar.replication.split.Layouts.Entry;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * A device on which a split moves no data: the groups that are split off a replica keep their
@@ -285,6 +289,37 @@ public final class SplitDevice implements ChunkDevice {
     }
 
     @Override
+    public void storedBlocks(
+            PgId pg, List<ChunkId> chunks, Executor executor, Consumer<List<BitSet>> done) {
+        // Siblings' chunks read as absent.
+        Layout layout = layouts.of(pg).layout;
+        Predicate<ChunkId> isOwn =
+                chunk -> layout.state() == Layout.State.LIVE && layout.holds(pg, chunk.index());
+        device.storedBlocks(
+                layout.home(),
+                chunks,
+                executor,
+                found ->
+                        done.accept(
+                                IntStream.range(0, chunks.size())
+                                        .mapToObj(i ->
+                                                isOwn.test(chunks.get(i))
+                                                        ? found.get(i)
+                                                        : new BitSet())
+                                        .toList()));
+    }
+
+    @Override
+    public void changes(
+            PgId pg,
+            Optional<BlockRange> after,
+            int max,
+            Executor executor,
+            Consumer<List<ChangedRange>> done) {
+        device.changes(pg, after, max, executor, done);
+    }
+
+    @Override
     public void digest(PgId pg, ChunkId chunk, Executor executor, Consumer<Long> done) {
         device.digest(home(pg, chunk.index()), chunk, executor, done);
     }
@@ -292,6 +327,12 @@ public final class SplitDevice implements ChunkDevice {
     @Override
     public void inspect(PgId pg, BlockRange range, Executor executor, Consumer<Inspection> done) {
         device.inspect(home(pg, range.chunk().index()), range, executor, done);
+    }
+
+    @Override
+    public void inspectHashes(
+            PgId pg, BlockRange range, Executor executor, Consumer<Inspection> done) {
+        device.inspectHashes(home(pg, range.chunk().index()), range, executor, done);
     }
 
     // ---- the device as a whole

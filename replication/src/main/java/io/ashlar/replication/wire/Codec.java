@@ -329,6 +329,47 @@ public final class Codec {
         return (map[block / Byte.SIZE] & 1 << block % Byte.SIZE) != 0;
     }
 
+    static void writeHistory(ByteBuf out, ChangeHistory history) {
+        history.write(out);
+    }
+
+    static ChangeHistory readHistory(ByteBuf in) {
+        return ChangeHistory.read(in);
+    }
+
+    static void writeProgress(ByteBuf out, CatchUpProgress progress) {
+        progress.write(out);
+    }
+
+    static CatchUpProgress readProgress(ByteBuf in) {
+        return CatchUpProgress.read(in);
+    }
+
+    /** Writes a bit for each block of a chunk, up to the last that is set. */
+    static void writeBitmap(ByteBuf out, BitSet blocks) {
+        Wire.writePayload(out, Payload.of(blocks.toByteArray()));
+    }
+
+    static BitSet readBitmap(ByteBuf in) {
+        int bytesMax = mapBytes(Sizes.CHUNK_BYTES_MAX / Sizes.BLOCK_BYTES);
+        return BitSet.valueOf(Wire.readPayload(in, bytesMax).array());
+    }
+
+    static void writeHashes(ByteBuf out, long[] hashes) {
+        out.writeInt(hashes.length);
+        for (long hash : hashes) {
+            out.writeLong(hash);
+        }
+    }
+
+    static long[] readHashes(ByteBuf in) {
+        long[] hashes = new long[Wire.readCount(in, BLOCKS_MAX, Long.BYTES)];
+        for (int i = 0; i < hashes.length; i++) {
+            hashes[i] = in.readLong();
+        }
+        return hashes;
+    }
+
     static int[] readInts(ByteBuf in, int count) {
         int[] values = new int[count];
         for (int i = 0; i < count; i++) {

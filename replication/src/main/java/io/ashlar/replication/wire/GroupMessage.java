@@ -41,9 +41,10 @@ public sealed interface GroupMessage extends PeerMessage
                 GroupMessage.Returned,
                 ForwardMessage,
                 ReconcileAfterSplit,
-                ScrubMessage {
+                ScrubMessage,
+                CatchUpMessage {
     int FIRST_TYPE = 0x0101;
-    int LAST_TYPE = ScrubMessage.LAST_TYPE;
+    int LAST_TYPE = CatchUpMessage.LAST_TYPE;
 
     PgId pg();
 
@@ -263,7 +264,10 @@ public sealed interface GroupMessage extends PeerMessage
     @Encoded(type = 0x0109, values = Codec.class)
     record CopyAck(PgId pg, long learnId, int bytes) implements GroupMessage, CopyAckCodec {}
 
-    /** Ends the copy phase. The learner adopts this log. */
+    /**
+     * Ends the copy phase. The learner adopts this log. After a {@link
+     * CatchUpMessage.ResumableStart} it has done that already, and gets only the newest entry.
+     */
     @Encoded(type = 0x010A, values = Codec.class)
     record LearnDone(
             PgId pg,
@@ -391,7 +395,10 @@ public sealed interface GroupMessage extends PeerMessage
                     ForwardMessage.PrepareByReference.decode(in);
             case ForwardMessage.DataMissing.TYPE -> DataMissingCodec.decode(in);
             case ReconcileAfterSplit.TYPE -> ReconcileAfterSplitCodec.decode(in);
-            default -> ScrubMessage.decode(type, in);
+            default ->
+                    type < CatchUpMessage.FIRST_TYPE
+                            ? ScrubMessage.decode(type, in)
+                            : CatchUpMessage.decode(type, in);
         };
     }
 }

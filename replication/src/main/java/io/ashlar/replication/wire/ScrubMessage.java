@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 public sealed interface ScrubMessage extends GroupMessage {
     int FIRST_TYPE = 0x0120;
-    int LAST_TYPE = 0x0123;
+    int LAST_TYPE = 0x0124;
 
     /** Maximum chunks per list. */
     int CHUNKS_MAX = 256;
@@ -53,6 +53,20 @@ public sealed interface ScrubMessage extends GroupMessage {
                 throw new WireFormatException("inspection of " + inspect.range);
             }
             return inspect;
+        }
+    }
+
+    /**
+     * Like {@link Inspect}. The reply has {@link io.ashlar.chunkstore.BlockHashes} for checksums.
+     */
+    @Encoded(type = 0x0124, values = Codec.class, since = InspectHashes.FORMAT_VERSION)
+    record InspectHashes(PgId pg, long epoch, long scrubId, BlockRange range)
+            implements ScrubMessage, InspectHashesCodec {
+        public static final int FORMAT_VERSION = 5;
+
+        static InspectHashes decode(ByteBuf in) {
+            Inspect inspect = Inspect.decode(in);
+            return new InspectHashes(inspect.pg, inspect.epoch, inspect.scrubId, inspect.range);
         }
     }
 
@@ -94,6 +108,7 @@ public sealed interface ScrubMessage extends GroupMessage {
             case ListChunks.TYPE -> ListChunksCodec.decode(in);
             case Chunks.TYPE -> ChunksCodec.decode(in);
             case Inspect.TYPE -> Inspect.decode(in);
+            case InspectHashes.TYPE -> InspectHashes.decode(in);
             case Inspected.TYPE -> Inspected.decode(in);
             default -> throw new WireFormatException("no group message of type " + type);
         };

@@ -3,7 +3,9 @@ package io.ashlar.replication.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.chunkstore.BlockHashes;
 import io.ashlar.chunkstore.Blocks;
+import io.ashlar.chunkstore.ChangedRange;
 import io.ashlar.chunkstore.Inspection;
 import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.common.BlockRange;
@@ -19,6 +21,7 @@ import io.ashlar.common.data.Payload;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.model.Limits;
+import io.ashlar.replication.CatchUpMethod;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
@@ -49,6 +52,9 @@ class MessageCodecTest {
     private static final CompareMark MARK = new CompareMark(24_576, 512, 1, -2, 3, -4, 5);
     private static final LogEntry MARKED =
             new LogEntry(4, 101, LogEntry.Kind.WRITE, RANGE, List.of(MARK, MARK.at(20_480)));
+
+    private static final CatchUpProgress PROGRESS =
+            CatchUpProgress.unknown(CatchUpMethod.REBUILD).advancedTo(CHUNK, 4096).resumeAt(98, 1);
 
     private static Blocks blocks() {
         byte[] data = new byte[8192];
@@ -177,7 +183,46 @@ class MessageCodecTest {
                         true,
                         new LeaseMessage.Heartbeat(5, false, true, false, List.of(new NodeId(2)))),
                 new GroupMessage.ShortReadLeaseGrant(
-                        new GroupMessage.ReadLeaseGrant(PG, 4, 9, -77)));
+                        new GroupMessage.ReadLeaseGrant(PG, 4, 9, -77)),
+                new CatchUpMessage.ResumableJoin(
+                        new GroupMessage.Join(
+                                PG,
+                                3,
+                                17,
+                                1 << 20,
+                                DEVICE,
+                                List.of(WRITE),
+                                98,
+                                0,
+                                true,
+                                List.of(RANGE)),
+                        PROGRESS),
+                new CatchUpMessage.ResumableStart(
+                        new GroupMessage.LearnStart(
+                                PG, DEVICE, 5, 4, 77, 6, 3, false, 98, 101, List.of(RANGE)),
+                        List.of(WRITE, TRIM),
+                        99,
+                        PROGRESS,
+                        ChangeHistory.NONE.with(List.of(WRITE), 7)),
+                new CatchUpMessage.Started(PG, 4, 3),
+                new CatchUpMessage.Aborted(PG, 4, 3),
+                new CatchUpMessage.ChangePage(PG, 4, 3, List.of(new ChangedRange(RANGE, 97))),
+                new CatchUpMessage.ChangePageAck(PG, 4, 3),
+                new CatchUpMessage.ListStored(PG, 4, 3, Optional.of(CHUNK), 64),
+                new CatchUpMessage.StoredPage(
+                        PG,
+                        4,
+                        3,
+                        true,
+                        List.of(
+                                new CatchUpMessage.StoredChunk(
+                                        CHUNK, BitSet.valueOf(new long[] {5, 1})))),
+                new CatchUpMessage.HashRequest(PG, 4, 3, RANGE),
+                new CatchUpMessage.HashReply(PG, 4, 3, RANGE, BlockHashes.of(blocks())),
+                new CatchUpMessage.EraseChunk(PG, 4, 3, CHUNK),
+                new CatchUpMessage.CursorNote(PG, 4, 3, 101, CHUNK, 8192),
+                new CatchUpMessage.YieldRequest(PG, 4, 3),
+                new ScrubMessage.InspectHashes(PG, 5, 9, RANGE));
     }
 
     private static PeerMessage response(PgReply reply) {

@@ -90,6 +90,11 @@ public final class Mutants {
         tests.put(PgRules.Rule.NAMED_DEVICE, "MisplacedGroupTest");
         tests.put(PgRules.Rule.FLATTEN_NEWEST, "FrozenFlatteningTest");
         tests.put(PgRules.Rule.LIST_STORED, "QueuedWritesTest");
+        tests.put(PgRules.Rule.RECORD_ADJOINS_LOG, "ChangeRecordTest");
+        tests.put(PgRules.Rule.RECORD_REACHES, "CatchUpRulesTest");
+        tests.put(PgRules.Rule.ERASE_HELD, "CatchUpRulesTest");
+        tests.put(PgRules.Rule.RECONCILE_WHOLE, "CatchUpRulesTest");
+
         tests.put(PgRules.Rule.MERGE_LOOKUP, "LayerChangeTest");
         tests.put(PgRules.Rule.PLACE_REGISTERED, "ReturnOnAnotherDiskTest");
         tests.put(PgRules.Rule.HELD_COMMITTED, "ReturnOnAnotherDiskTest");
@@ -279,6 +284,41 @@ public final class Mutants {
                             "a learner that is compared with lacks what was uncommitted when it"
                                     + " began",
                             Scenario.COMPARED_LEARNERS,
+                            400),
+                    Mutant.of(
+                            PgRules.Rule.RECORD_CHANGES,
+                            "entries leave the log without entering the change record",
+                            Scenario.LONG_ABSENCES,
+                            100),
+                    Mutant.of(
+                            PgRules.Rule.RECORD_TRIMS,
+                            "the change record lacks trims",
+                            Scenario.LONG_ABSENCES,
+                            400),
+                    Mutant.of(
+                            PgRules.Rule.RECORD_TO_LEARNERS,
+                            "a learner does not get the change record for another absent replica",
+                            Scenario.LONG_ABSENCES,
+                            400),
+                    Mutant.of(
+                            PgRules.Rule.RECORD_BRIDGES_LOGS,
+                            "a learner replaces its log without recording its entries",
+                            Scenario.LONG_ABSENCES,
+                            400),
+                    Mutant.of(
+                            PgRules.Rule.RECORD_MOVES,
+                            "a move between devices leaves the change record behind",
+                            Scenario.LONG_ABSENCES,
+                            400),
+                    Mutant.of(
+                            PgRules.Rule.PROGRESS_ACKNOWLEDGED,
+                            "a learner stores its progress before it has the copies",
+                            Scenario.LONG_ABSENCES,
+                            400),
+                    Mutant.of(
+                            PgRules.Rule.PROGRESS_AGES,
+                            "a resumed catch-up skips the chunks that it had done",
+                            Scenario.LONG_ABSENCES,
                             400),
                     Mutant.of(
                             PgRules.Rule.COPY_IN_ORDER,

@@ -1,6 +1,8 @@
 package io.ashlar.simulation.world;
 
+import io.ashlar.chunkstore.BlockHashes;
 import io.ashlar.chunkstore.Blocks;
+import io.ashlar.chunkstore.ChangedRange;
 import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.chunkstore.GroupContents;
 import io.ashlar.chunkstore.Inspection;
@@ -20,6 +22,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -30,6 +33,9 @@ final class GroupStore {
     /** A lost block also counts as corrupt; its data is meaningless. */
     private record Block(Payload data, int checksum, boolean damaged, boolean lost) {}
 
+    /** The last sequence numbers of a changed range. */
+    private record Noted(long own, long copied) {}
+
     private static final Block LOST =
             new Block(Payload.zeros(Sizes.BLOCK_BYTES), Crc32c.OF_ZERO_BLOCK, true, true);
 
@@ -38,6 +44,8 @@ final class GroupStore {
     private long committed;
     private Payload state = Payload.EMPTY;
     private Payload layout = Payload.EMPTY;
+    private final NavigableMap<BlockRange, Noted> changes = new TreeMap<>(ChangedRange.ORDER);
+    private Payload history = Payload.EMPTY;
 
     GroupStore copy() {
         GroupStore copy = new GroupStore();
@@ -46,6 +54,8 @@ final class GroupStore {
         copy.committed = committed;
         copy.state = state;
         copy.layout = layout;
+        copy.changes.putAll(changes);
+        copy.history = history;
         return copy;
     }
 
@@ -95,7 +105,12 @@ final class GroupStore {
             case StoreOp.TrimLog trim ->
                     log.removeIf(entry -> entry.sequence() <= trim.throughSequence());
             case StoreOp.PutState put -> state = put.state();
+            case StoreOp.NoteChanges note ->
+                    note.ranges().forEach(each -> note(each, note.isCopy()));
+            case StoreOp.PutHistory put -> history = put.history();
+            case StoreOp.ForgetChanges _ -> forgetChanges();
             case StoreOp.DropGroup _ -> {
+                forgetChanges();
                 chunks.clear();
                 log.clear();
                 committed = 0;
@@ -103,6 +118,40 @@ final class GroupStore {
                 layout = Payload.EMPTY;
             }
         }
+    }
+
+    private void note(ChangedRange change, boolean isCopy) {
+        Noted former = changes.getOrDefault(change.range(), new Noted(0, 0));
+        changes.put(
+                change.range(),
+                isCopy
+                        ? new Noted(former.own, change.sequence())
+                        : new Noted(change.sequence(), former.copied));
+    }
+
+    private void forgetChanges() {
+        changes.clear();
+        history = Payload.EMPTY;
+    }
+
+    List<ChangedRange> changes(Optional<BlockRange> after, int max) {
+        return after.map(range -> changes.tailMap(range, false)).orElse(changes).entrySet().stream()
+                .limit(max)
+                .map(item ->
+                        new ChangedRange(
+                                item.getKey(),
+                                Math.max(item.getValue().own, item.getValue().copied)))
+                .toList();
+    }
+
+    BitSet storedBlocks(ChunkId chunk) {
+        BitSet blocks = new BitSet();
+        chunks.getOrDefault(chunk, new TreeMap<>()).keySet().forEach(blocks::set);
+        return blocks;
+    }
+
+    int blockCount(BlockRange range) {
+        return stored(range).size();
     }
 
     /** Applies an entry with only its first blocks, as a torn write. */
@@ -170,6 +219,15 @@ final class GroupStore {
         stored(range)
                 .forEach((number, block) -> damaged.set(number - range.first(), block.damaged()));
         return new Inspection(checksums, damaged);
+    }
+
+    Inspection inspectHashes(BlockRange range) {
+        Inspection found = inspect(range);
+        stored(range)
+                .forEach((number, block) ->
+                        found.checksums()[number - range.first()] =
+                                BlockHashes.shortOf(block.data().array(), block.data().offset()));
+        return found;
     }
 
     /** The corrupt blocks, by chunk. */
@@ -326,7 +384,7 @@ final class GroupStore {
     }
 
     GroupContents contents() {
-        return new GroupContents(List.copyOf(log), committed, state);
+        return new GroupContents(List.copyOf(log), committed, state, history);
     }
 
     long lastSequence() {
@@ -334,7 +392,12 @@ final class GroupStore {
     }
 
     boolean isEmpty() {
-        return chunks.isEmpty() && log.isEmpty() && state.length() == 0 && layout.length() == 0;
+        return chunks.isEmpty()
+                && log.isEmpty()
+                && state.length() == 0
+                && layout.length() == 0
+                && history.length() == 0
+                && changes.isEmpty();
     }
 
     long blockCount() {

@@ -1,5 +1,6 @@
 package io.ashlar.simulation.world;
 
+import io.ashlar.chunkstore.ChangedRange;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.chunkstore.DeviceException;
@@ -23,6 +24,7 @@ import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.data.Payload;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -299,6 +301,7 @@ public final class SimDevice implements ChunkDevice {
     public void read(PgId pg, BlockRange range, Executor executor, Consumer<ReadResult> done) {
         long bytes = (long) range.count() * Sizes.BLOCK_BYTES;
         readingBytes += bytes;
+        disk.countRead(pg, range);
         disk.noteReading(readingBytes);
         fetch(
                 () -> readNow(pg, range),
@@ -366,13 +369,37 @@ public final class SimDevice implements ChunkDevice {
     }
 
     @Override
+    public void storedBlocks(
+            PgId pg, List<ChunkId> chunks, Executor executor, Consumer<List<BitSet>> done) {
+        fetchUnlessFailed(
+                () -> chunks.stream().map(disk.cached(pg)::storedBlocks).toList(), executor, done);
+    }
+
+    @Override
+    public void changes(
+            PgId pg,
+            Optional<BlockRange> after,
+            int max,
+            Executor executor,
+            Consumer<List<ChangedRange>> done) {
+        fetchUnlessFailed(() -> disk.cached(pg).changes(after, max), executor, done);
+    }
+
+    @Override
     public void digest(PgId pg, ChunkId chunk, Executor executor, Consumer<Long> done) {
+        disk.countRead(pg, new BlockRange(chunk, 0, Sizes.CHUNK_BYTES_MAX / Sizes.BLOCK_BYTES));
         fetchUnlessFailed(() -> disk.cached(pg).digest(chunk, true), executor, done);
     }
 
     @Override
     public void inspect(PgId pg, BlockRange range, Executor executor, Consumer<Inspection> done) {
         fetchUnlessFailed(() -> disk.cached(pg).inspect(range), executor, done);
+    }
+
+    @Override
+    public void inspectHashes(
+            PgId pg, BlockRange range, Executor executor, Consumer<Inspection> done) {
+        fetchUnlessFailed(() -> disk.cached(pg).inspectHashes(range), executor, done);
     }
 
     @Override

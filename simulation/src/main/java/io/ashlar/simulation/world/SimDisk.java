@@ -104,6 +104,7 @@ public final class SimDisk {
     private long extraSyncNanos;
     private DeviceClass detectedClass = DeviceClass.SSD;
     private long readBytesPeak;
+    private long blocksRead;
     private boolean full;
     private boolean nearlyFull;
     private double refusedShare;
@@ -135,6 +136,15 @@ public final class SimDisk {
     /** The most bytes that one process was reading from it at the same time. */
     public long readBytesPeak() {
         return readBytesPeak;
+    }
+
+    /** The stored blocks that have been read from it, except by scrubs and through layers. */
+    public long blocksRead() {
+        return blocksRead;
+    }
+
+    void countRead(PgId pg, BlockRange range) {
+        blocksRead += cached(pg).blockCount(range);
     }
 
     void noteReading(long bytes) {

@@ -10,7 +10,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.group.replica.LearnState;
-import io.ashlar.replication.wire.GroupMessage;
+import io.ashlar.replication.wire.CatchUpMessage;
 import io.ashlar.simulation.Options;
 import io.ashlar.simulation.Program;
 import io.ashlar.simulation.Run;
@@ -192,7 +192,7 @@ final class RefusedWriteTest {
         data.cluster
                 .network()
                 .observe((from, _, message) -> {
-                    if (message instanceof GroupMessage.Join) {
+                    if (message instanceof CatchUpMessage.ResumableJoin) {
                         joining.add(from.node());
                     }
                 });

@@ -28,7 +28,8 @@ public final class Keys {
 
     /**
      * The field of {@link io.ashlar.chunkstore.rocks.index.LayerBitmaps}; {@link
-     * io.ashlar.chunkstore.rocks.index.GroupRecords} has the others.
+     * io.ashlar.chunkstore.rocks.index.GroupRecords} and {@link
+     * io.ashlar.chunkstore.rocks.index.ChangeRecords} have the others.
      */
     private static final byte COVER_FIELD = 3;
 

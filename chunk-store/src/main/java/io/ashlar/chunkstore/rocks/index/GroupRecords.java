@@ -34,6 +34,7 @@ import org.rocksdb.RocksIterator;
  * marked     version 1 = 2, as an entry's up to its CRC, marks 1, that many marks of 48, CRC 4
  * state      version 1 = 1, as many bytes as there are, CRC 4
  * layout     as a state
+ * history    as a state
  * committed  version 1 = 1, sequence 8, CRC 4
  * </pre>
  *
@@ -48,12 +49,14 @@ public final class GroupRecords implements LogWriter {
     private static final byte STATE_FIELD = 1;
     private static final byte COMMITTED_FIELD = 2;
     private static final byte LAYOUT_FIELD = 4;
+    static final byte HISTORY_FIELD = 5;
     private static final int ENTRY_BYTES = 1 + 1 + 3 * 8 + 2 * 4 + Seal.CRC_BYTES;
 
     private final RocksDB db;
     private final ColumnFamilyHandle logFamily;
     private final ColumnFamilyHandle stateFamily;
     private final ReadOptions readOptions;
+    private final ChangeRecords changes;
 
     private final ByteBuffer entry =
             ByteBuffer.allocate(
@@ -75,6 +78,11 @@ public final class GroupRecords implements LogWriter {
         this.logFamily = logFamily;
         this.stateFamily = stateFamily;
         this.readOptions = readOptions;
+        this.changes = new ChangeRecords(db, stateFamily, readOptions);
+    }
+
+    public ChangeRecords changes() {
+        return changes;
     }
 
     @Override
@@ -122,6 +130,10 @@ public final class GroupRecords implements LogWriter {
 
     public void putLayout(Batch batch, PgId pg, Payload layout) {
         putSealed(batch, Keys.state(pg, LAYOUT_FIELD), layout.toByteArray());
+    }
+
+    public void putHistory(Batch batch, PgId pg, Payload history) {
+        putSealed(batch, Keys.state(pg, HISTORY_FIELD), history.toByteArray());
     }
 
     @Override
@@ -209,7 +221,8 @@ public final class GroupRecords implements LogWriter {
         return new GroupContents(
                 List.copyOf(log),
                 committed.length == 0 ? 0 : ByteBuffer.wrap(committed).getLong(),
-                Payload.of(state));
+                Payload.of(state),
+                Payload.of(opened(Keys.state(pg, HISTORY_FIELD))));
     }
 
     private static LogEntry decodeEntry(byte[] key, byte[] value) {

@@ -195,7 +195,8 @@ public final class JournaledLogs implements LogWriter {
                 }
                 changes.log.applyTo(log);
                 long committed = changes.hasCommitted ? changes.committed : stored.committed();
-                return new GroupContents(List.copyOf(log), committed, stored.state());
+                return new GroupContents(
+                        List.copyOf(log), committed, stored.state(), stored.history());
             }
         } finally {
             saving.unlock();

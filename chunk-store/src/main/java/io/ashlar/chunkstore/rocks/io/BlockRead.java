@@ -1,5 +1,6 @@
 package io.ashlar.chunkstore.rocks.io;
 
+import io.ashlar.chunkstore.BlockHashes;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ChunkDigest;
 import io.ashlar.chunkstore.Inspection;
@@ -30,10 +31,18 @@ final class BlockRead implements PackedBlocks.Found {
     /** Distinguishes a corrupt block's digest from any intact block's. */
     private static final long BAD_BLOCK = 0xBADB_10C0_BADB_10C1L;
 
+    /** What the caller needs of the blocks. */
+    enum Purpose {
+        CONTENTS,
+        CHECKSUMS,
+        HASHES
+    }
+
     private final ChunkReader.Scratch scratch;
     private final PgId pg;
     private final BlockRange range;
     private final boolean isKept;
+    private final boolean isHashed;
     private final Consumer<BlockRead> done;
 
     /** All blocks, or a buffer for one if they are only verified. */
@@ -50,19 +59,17 @@ final class BlockRead implements PackedBlocks.Found {
     /** The extents in flight, plus one until {@link #release}. */
     private int holds = 1;
 
-    /**
-     * @param isKept whether the contents are needed, not only the checksums
-     */
     BlockRead(
             ChunkReader.Scratch scratch,
             PgId pg,
             BlockRange range,
-            boolean isKept,
+            Purpose purpose,
             Consumer<BlockRead> done) {
         this.scratch = scratch;
         this.pg = pg;
         this.range = range;
-        this.isKept = isKept;
+        this.isKept = purpose == Purpose.CONTENTS;
+        this.isHashed = purpose == Purpose.HASHES;
         this.done = done;
 
         this.checksums = new int[range.count()];
@@ -168,6 +175,7 @@ final class BlockRead implements PackedBlocks.Found {
                 if (Crc32c.of(data(), dataAt(i), Sizes.BLOCK_BYTES) != checksum) {
                     bad(i, "data does not match its checksum");
                 }
+                hashIfWanted(i);
             }
             release();
         }
@@ -225,6 +233,13 @@ final class BlockRead implements PackedBlocks.Found {
         String problem = found.problem(valueBytes, data(), dataAt(i));
         if (!problem.isEmpty()) {
             bad(i, problem);
+        }
+        hashIfWanted(i);
+    }
+
+    private void hashIfWanted(int i) {
+        if (isHashed) {
+            checksums[i] = BlockHashes.shortOf(data(), dataAt(i));
         }
     }
 

@@ -19,6 +19,7 @@ import io.ashlar.common.Sizes;
 import io.ashlar.common.data.WireFormatException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -94,7 +95,7 @@ public final class ChunkReader {
                 scratch,
                 pg,
                 range,
-                true,
+                BlockRead.Purpose.CONTENTS,
                 read -> {
                     ReadResult result = failure.isSet() ? failure.readResult() : read.result();
                     if (result instanceof ReadResult.Ok(Blocks blocks)) {
@@ -109,7 +110,12 @@ public final class ChunkReader {
      * contents.
      */
     public Inspection inspect(Scratch scratch, PgId pg, BlockRange range) {
-        return verify(scratch, pg, range).inspection();
+        return verify(scratch, pg, range, BlockRead.Purpose.CHECKSUMS).inspection();
+    }
+
+    /** Like {@link #inspect}, with hashes for the checksums. */
+    public Inspection inspectHashes(Scratch scratch, PgId pg, BlockRange range) {
+        return verify(scratch, pg, range, BlockRead.Purpose.HASHES).inspection();
     }
 
     /**
@@ -120,24 +126,30 @@ public final class ChunkReader {
         int end = endOf(pg, chunk);
         return end == 0
                 ? ChunkDigest.OF_ZEROS
-                : verify(scratch, pg, new BlockRange(chunk, 0, end)).digest();
+                : verify(scratch, pg, new BlockRange(chunk, 0, end), BlockRead.Purpose.CHECKSUMS)
+                        .digest();
     }
 
-    private BlockRead verify(Scratch scratch, PgId pg, BlockRange range) {
-        BlockRead read = start(scratch, pg, range, false, _ -> {});
+    private BlockRead verify(
+            Scratch scratch, PgId pg, BlockRange range, BlockRead.Purpose purpose) {
+        BlockRead read = start(scratch, pg, range, purpose, _ -> {});
         scratch.pages.drain();
         return read;
     }
 
     private BlockRead start(
-            Scratch scratch, PgId pg, BlockRange range, boolean isKept, Consumer<BlockRead> done) {
+            Scratch scratch,
+            PgId pg,
+            BlockRange range,
+            BlockRead.Purpose purpose,
+            Consumer<BlockRead> done) {
         int entered = payloads.enter();
         BlockRead read =
                 new BlockRead(
                         scratch,
                         pg,
                         range,
-                        isKept,
+                        purpose,
                         complete -> {
                             payloads.leave(entered);
                             done.accept(complete);
@@ -205,6 +217,34 @@ public final class ChunkReader {
                         && Arrays.equals(
                                 unnamed.get(), 0, Keys.CHUNK_BYTES, first, 0, Keys.CHUNK_BYTES);
         return hasUnnamed ? BLOCKS_MAX : end;
+    }
+
+    /** Returns the blocks of a chunk that the index lists; all, if some are not indexed yet. */
+    public BitSet storedBlocks(PgId pg, ChunkId chunk) throws RocksDBException {
+        BitSet blocks = new BitSet();
+        byte[] first = Keys.block(pg, chunk, 0);
+        byte[] end = Keys.afterChunk(pg, chunk);
+        // Before the index: see firstFrom.
+        if (packed.firstUnindexed(first)
+                .filter(key -> Arrays.compareUnsigned(key, end) < 0)
+                .isPresent()) {
+            blocks.set(0, BLOCKS_MAX);
+            return blocks;
+        }
+        try (Slice bound = new Slice(end);
+                ReadOptions bounded = new ReadOptions(readOptions).setIterateUpperBound(bound);
+                RocksIterator units = db.newIterator(family, bounded)) {
+            for (units.seek(first); units.isValid(); units.next()) {
+                byte[] key = units.key();
+                Unit unit = BlockIndex.unit(key, units.value());
+                int base = Keys.blockOf(key);
+                for (int slot = 0; slot < Unit.BLOCKS; slot++) {
+                    blocks.set(base + slot, unit.place(slot) != Unit.ABSENT);
+                }
+            }
+            units.status();
+        }
+        return blocks;
     }
 
     /** Lists the non-empty chunks, in order. */

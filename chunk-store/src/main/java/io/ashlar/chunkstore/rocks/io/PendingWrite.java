@@ -66,6 +66,9 @@ public record PendingWrite(
     /** An op's size, excluding data. */
     private static final int OP_BYTES = 128;
 
+    /** The size of a change record's item in a batch. */
+    private static final int CHANGE_BYTES = 64;
+
     /**
      * The most that a block adds to a journal record: its new page, and its previous page or
      * record.
@@ -152,7 +155,13 @@ public record PendingWrite(
                 yield 0;
             }
             case StoreOp.PutLayout put -> put.layout().length();
-            case StoreOp.Committed _, StoreOp.Erase _, StoreOp.DropGroup _ -> 0;
+            case StoreOp.NoteChanges note -> (long) note.ranges().size() * CHANGE_BYTES;
+            case StoreOp.PutHistory put -> put.history().length();
+            case StoreOp.Committed _,
+                    StoreOp.Erase _,
+                    StoreOp.ForgetChanges _,
+                    StoreOp.DropGroup _ ->
+                    0;
         };
     }
 
@@ -240,7 +249,13 @@ public record PendingWrite(
                         case StoreOp.PutState put -> put.state().length();
                         case StoreOp.PutLayout put -> put.layout().length();
                         case StoreOp.Erase _ -> indexBytesMax(ChunkReader.BLOCKS_MAX);
-                        case StoreOp.Committed _, StoreOp.TrimLog _, StoreOp.DropGroup _ -> 0;
+                        case StoreOp.NoteChanges note -> (long) note.ranges().size() * CHANGE_BYTES;
+                        case StoreOp.PutHistory put -> put.history().length();
+                        case StoreOp.Committed _,
+                                StoreOp.TrimLog _,
+                                StoreOp.ForgetChanges _,
+                                StoreOp.DropGroup _ ->
+                                0;
                     };
         }
         return total;

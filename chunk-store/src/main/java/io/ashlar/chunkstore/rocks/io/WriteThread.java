@@ -369,6 +369,9 @@ public final class WriteThread implements Runnable {
                     logs.replaceLog(batch, pg, entries, below);
             case StoreOp.TrimLog(var pg, long through) -> logs.trimLog(batch, pg, through);
             case StoreOp.PutState(var pg, var state) -> records.putState(batch, pg, state);
+            case StoreOp.NoteChanges note -> records.changes().add(batch, note);
+            case StoreOp.PutHistory(var pg, var history) -> records.putHistory(batch, pg, history);
+            case StoreOp.ForgetChanges(var pg) -> records.changes().forget(batch, pg);
             case StoreOp.DropGroup(var pg) -> {
                 chunks.drop(batch, pg);
                 logs.drop(batch, pg);

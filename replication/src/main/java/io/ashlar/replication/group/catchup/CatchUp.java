@@ -1,38 +1,33 @@
 package io.ashlar.replication.group.catchup;
 
-import io.ashlar.chunkstore.Blocks;
-import io.ashlar.common.BlockRange;
-import io.ashlar.common.ChunkId;
-import io.ashlar.common.LogMarkers;
+import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.Shard;
-import io.ashlar.common.Sizes;
-import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.cluster.PgConfig;
-import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.replication.CatchUpMethod;
+import io.ashlar.replication.GroupStatus;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.blocks.BlockRepair;
 import io.ashlar.replication.group.blocks.PrimaryTerm;
 import io.ashlar.replication.group.blocks.RangeLock;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
+import io.ashlar.replication.group.shared.CopyBudget;
 import io.ashlar.replication.group.shared.GroupEnvironment;
-import io.ashlar.replication.wire.Codec;
-import io.ashlar.replication.wire.GroupMessage.Copy;
+import io.ashlar.replication.wire.CatchUpMessage;
+import io.ashlar.replication.wire.CatchUpMessage.ResumableJoin;
+import io.ashlar.replication.wire.CatchUpProgress;
 import io.ashlar.replication.wire.GroupMessage.CopyAck;
 import io.ashlar.replication.wire.GroupMessage.Inventory;
 import io.ashlar.replication.wire.GroupMessage.Join;
-import io.ashlar.replication.wire.GroupMessage.LearnDone;
 import io.ashlar.replication.wire.GroupMessage.LearnDoneAck;
-import io.ashlar.replication.wire.GroupMessage.LearnStart;
 import io.ashlar.replication.wire.GroupMessage.Prepare;
 import io.ashlar.replication.wire.GroupMessage.PrepareAck;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,8 +36,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The primary's side of catch-up (docs/protocol.md, "Learners"). A learner receives every new entry
  * and, on the same stream, copies of the ranges it is missing, each read with the range locked.
- * Once everything is durable on the learner, it is proposed as a member. Owned by the group's
- * shard.
+ * Once everything is durable on the learner, it is proposed as a member. Each {@link Attempt} does
+ * the copying. Owned by the group's shard.
  *
  * <pre>
  *   Join ──▶ listing ──all differences known──▶ copying ──LearnDone confirmed──▶ caught up ──▶ member
@@ -71,23 +66,14 @@ public final class CatchUp {
     /** The shorter limit for a caught-up learner, since commits wait for it. */
     private static final int CAUGHT_UP_TIMEOUT_INTERVALS = 3;
 
-    /**
-     * A learner with more than this many unacknowledged entry bytes gets no copies, and commits
-     * wait for it. Otherwise a slow node that catches up on all groups at once would run out of
-     * memory.
-     */
-    private static final long BACKLOG_BYTES_MAX = 1 << 20;
-
     private final PgId pg;
     private final PrimaryTerm primary;
     private final GroupContext group;
     private final GroupEnvironment environment;
     private final Replica replica;
-    private final Shard shard;
-    private final RangeLock gate;
-    private final BlockRepair repair;
-    private final SortedMap<NodeId, Learner> learners = new TreeMap<>();
+    private final SortedMap<NodeId, Attempt> attempts = new TreeMap<>();
     private final CopyCharges charges;
+    private final Transfer.Context context;
 
     public CatchUp(PrimaryTerm primary, GroupContext group, RangeLock gate, BlockRepair repair) {
         this.pg = group.id();
@@ -95,30 +81,32 @@ public final class CatchUp {
         this.group = group;
         this.environment = group.environment();
         this.replica = group.replica();
-        this.shard = group.shard();
-        this.gate = group.environment().rules().has(Rule.COPY_IN_ORDER) ? gate : new RangeLock();
-        this.repair = repair;
         this.charges = new CopyCharges(group, primary);
+        RangeLock lock = environment.rules().has(Rule.COPY_IN_ORDER) ? gate : new RangeLock();
+        this.context = new Transfer.Context(primary, group, lock, repair, charges);
     }
 
     public int count() {
-        return learners.size();
+        return attempts.size();
     }
 
-    public long bytesLeft() {
-        long bytes = 0;
-        for (Learner learner : learners.values()) {
-            bytes += learner.bytesInFlight;
-            for (BlockRange range : learner.copies) {
-                bytes += (long) range.count() * Sizes.BLOCK_BYTES;
-            }
-        }
-        return bytes;
+    public List<GroupStatus.Learner> statuses() {
+        return attempts.values().stream()
+                .map(attempt -> {
+                    Learner learner = attempt.learner;
+                    return new GroupStatus.Learner(
+                            learner.process.node(),
+                            learner.method,
+                            learner.pace == CopyBudget.Pace.FLOOR,
+                            attempt.missedBytesLeft(),
+                            learner.missedBytesDone,
+                            learner.comparedBytes);
+                })
+                .toList();
     }
 
-    /** The bytes that the present learners have received as copies. */
-    public long copiedBytes() {
-        return learners.values().stream().mapToLong(learner -> learner.copiedBytes).sum();
+    private List<Learner> learners() {
+        return attempts.values().stream().map(attempt -> attempt.learner).toList();
     }
 
     /**
@@ -126,8 +114,8 @@ public final class CatchUp {
      * process is not a learner.
      */
     public long durableOf(ProcessId process) {
-        Learner learner = learners.get(process.node());
-        return learner != null && isSame(learner, process) ? learner.durable : 0;
+        Attempt attempt = attemptOf(process);
+        return attempt == null ? 0 : attempt.learner.durable;
     }
 
     /**
@@ -137,11 +125,12 @@ public final class CatchUp {
      * write no faster than it can store.
      */
     public int countBlockingCommit(long sequence) {
-        if (learners.isEmpty() || !environment.rules().has(Rule.BIND_PROPOSAL)) {
+        if (attempts.isEmpty() || !environment.rules().has(Rule.BIND_PROPOSAL)) {
             return 0;
         }
         int missing = 0;
-        for (Learner learner : learners.values()) {
+        for (Attempt attempt : attempts.values()) {
+            Learner learner = attempt.learner;
             if (holdsCommits(learner)
                     && learner.durable < sequence
                     && !group.boundLearners().contains(learner.process)) {
@@ -152,11 +141,7 @@ public final class CatchUp {
     }
 
     private static boolean holdsCommits(Learner learner) {
-        return learner.isCaughtUp || learner.backlogBytes() > BACKLOG_BYTES_MAX;
-    }
-
-    private boolean isSame(Learner learner, ProcessId process) {
-        return learner.process.equals(process);
+        return learner.isCaughtUp || learner.isBehind();
     }
 
     /**
@@ -164,17 +149,19 @@ public final class CatchUp {
      * temporarily, since they may have deleted their replica.
      */
     public void dropObsoleteLearners(PgConfig config) {
-        learners.keySet().removeAll(config.members().keySet());
+        config.members().keySet().forEach(this::remove);
         abort(
                 "the group's targets have changed",
                 learner -> isObsolete(learner) && !group.boundLearners().contains(learner.process));
     }
 
-    /** Aborts the matching catch-ups. Each learner rejoins and starts over. */
+    /** Aborts the matching catch-ups. Each learner then rejoins. */
     private void abort(String reason, Predicate<Learner> which) {
-        for (Learner learner : List.copyOf(learners.values())) {
+        for (Attempt attempt : List.copyOf(attempts.values())) {
+            Learner learner = attempt.learner;
             if (which.test(learner)) {
-                learners.remove(learner.process.node());
+                remove(learner.process.node());
+                attempt.onAborted();
                 LOG.debug(
                         "{}: catch-up of {} aborted after copying {} bytes: {}",
                         pg,
@@ -182,6 +169,13 @@ public final class CatchUp {
                         learner.copiedBytes,
                         reason);
             }
+        }
+    }
+
+    private void remove(NodeId node) {
+        Attempt attempt = attempts.remove(node);
+        if (attempt != null) {
+            attempt.learner.isEnded = true;
         }
     }
 
@@ -193,249 +187,119 @@ public final class CatchUp {
     // ---- start
 
     public void onJoin(ProcessId from, Join join) {
-        PgConfig config = primary.config();
-        if (!primary.isServing()
-                || config.members().containsKey(from.node())
-                || !config.targets().contains(from.node())
-                || (environment.rules().has(Rule.LEARN_TARGETS)
-                        && join.targetsIndex() != config.targetsIndex())
-                || !group.isRegistered(from)
-                || group.boundLearners().contains(from)) {
+        if (!mayJoin(from, join)) {
             return;
         }
         LogMatch match =
-                LogMatch.of(replica.log(), replica.reachesOrigin(), join, environment.rules());
-        List<BlockRange> named = new ArrayList<>(match.lacking());
-        named.addAll(primary.uncommittedRanges());
-        List<BlockRange> lacking = RangeUnion.of(named);
-        boolean full = match.full() || lacking.size() > Codec.ENTRIES_MAX;
-        boolean returns = !full && match.sequence() > 0;
-        if (!charges.mayStartCatchUp(returns)) {
+                LogMatch.of(replica.log(), replica.reachesOrigin(), join, environment.rules())
+                        .with(primary.uncommittedRanges());
+        CatchUpMethod method = CatchUpMethod.LOG;
+        if (match.sequence() == 0) {
+            method = join.entries().isEmpty() ? CatchUpMethod.REBUILD : CatchUpMethod.OLD_FORMAT;
+        }
+        var progress = method.isFull() ? CatchUpProgress.unknown(method) : CatchUpProgress.CURRENT;
+        start(from, join, method, progress, learner -> new LogAttempt(context, learner, match));
+    }
+
+    /**
+     * A request that crossed the start is ignored, since the learner would refuse another start.
+     */
+    private void onJoin(ProcessId from, ResumableJoin request) {
+        if (!mayJoin(from, request.join())
+                || (attemptOf(from) instanceof ResumableAttempt present && !present.isStarted())) {
             return;
         }
-        Learner learner =
-                new Learner(
-                        from,
-                        join.device(),
-                        join.targetsIndex(),
-                        join.copyBytesMax(),
-                        group.nextLearnId(),
-                        full,
-                        returns,
-                        primary.nextSequence(),
-                        environment.clock().nanos());
-        learners.put(from.node(), learner);
+        List<LogEntry> log = replica.log();
+        HistoryMatch match =
+                HistoryMatch.of(log, replica.changes().history(), request, environment.rules());
+        start(
+                from,
+                request.join(),
+                match.method(),
+                match.progress(),
+                learner -> new ResumableAttempt(context, learner, match, log));
+    }
+
+    private boolean mayJoin(ProcessId from, Join join) {
+        PgConfig config = primary.config();
+        return primary.isServing()
+                && !config.members().containsKey(from.node())
+                && config.targets().contains(from.node())
+                && (join.targetsIndex() == config.targetsIndex()
+                        || !environment.rules().has(Rule.LEARN_TARGETS))
+                && group.isRegistered(from)
+                && !group.boundLearners().contains(from);
+    }
+
+    private void start(
+            ProcessId from,
+            Join join,
+            CatchUpMethod method,
+            CatchUpProgress progress,
+            Function<Learner, Attempt> create) {
+        if (!charges.mayStartCatchUp(method)) {
+            return;
+        }
+        remove(from.node());
+        Attempt attempt =
+                create.apply(
+                        new Learner(
+                                from,
+                                join,
+                                group.nextLearnId(),
+                                method,
+                                progress,
+                                primary.nextSequence(),
+                                environment.clock().nanos()));
+        attempts.put(from.node(), attempt);
         charges.setHasLearners(true);
         environment.counters().learners.increment();
-        for (BlockRange range : full ? notYetOnDisk() : lacking) {
-            addCopies(learner, range);
-        }
-        primary.send(
-                from.node(),
-                new LearnStart(
-                        pg,
-                        learner.device,
-                        config.epoch(),
-                        primary.primaryEpoch(),
-                        from.incarnation(),
-                        join.joinId(),
-                        learner.learnId,
-                        full,
-                        full ? 0 : match.sequence(),
-                        primary.nextSequence(),
-                        full ? List.of() : lacking));
-        proceed(learner);
-    }
-
-    /**
-     * Returns the ranges that a chunk comparison would miss, because they are not on the local disk
-     * yet.
-     */
-    private List<BlockRange> notYetOnDisk() {
-        return environment.rules().has(Rule.COPY_UNCOMMITTED)
-                ? RangeUnion.of(primary.uncommittedRanges())
-                : List.of();
-    }
-
-    public void onInventory(ProcessId from, Inventory inventory) {
-        Learner learner = learner(from, inventory.learnId());
-        if (learner == null || !learner.full || learner.listed) {
-            return;
-        }
-        learner.progressNanos = environment.clock().nanos();
-        ChunkMatch comparison = learner.comparison;
-        if (comparison == null) {
-            comparison = comparison(learner);
-            learner.comparison = comparison;
-        }
-        if (!comparison.add(inventory)) {
-            abort("its inventory arrives faster than it can be compared", learner::equals);
-        }
-    }
-
-    private ChunkMatch comparison(Learner learner) {
-        return new ChunkMatch(
-                pg,
-                environment,
-                replica,
-                shard,
-                () -> isCurrent(learner),
-                new ChunkMatch.Findings() {
-                    @Override
-                    public void compared(ChunkId chunk, boolean differs) {
-                        learner.progressNanos = environment.clock().nanos();
-                        if (differs) {
-                            addCopies(learner, wholeChunk(chunk));
-                            proceed(learner);
-                        }
-                    }
-
-                    @Override
-                    public int waiting() {
-                        return learner.copies.size();
-                    }
-
-                    @Override
-                    public void end() {
-                        learner.listed = true;
-                        proceed(learner);
-                    }
-                });
-    }
-
-    private BlockRange wholeChunk(ChunkId chunk) {
-        VolumeRecord volume = group.view().volumes().get(chunk.volume());
-        int bytes = volume == null ? Sizes.CHUNK_BYTES_MAX : volume.chunkBytes();
-        return new BlockRange(chunk, 0, bytes / Sizes.BLOCK_BYTES);
-    }
-
-    /**
-     * Queues a range in pieces. A deleted volume uses large pieces, since it has no data left and
-     * its chunks are assumed to have the maximum size.
-     */
-    private void addCopies(Learner learner, BlockRange range) {
-        int bytes =
-                group.isDeleted(range.chunk().volume())
-                        ? Sizes.PAYLOAD_BYTES_MAX
-                        : environment.settings().copyBytes();
-        int blocks = bytes / Sizes.BLOCK_BYTES;
-        for (int first = range.first(); first < range.end(); first += blocks) {
-            learner.copies.addLast(
-                    new BlockRange(range.chunk(), first, Math.min(blocks, range.end() - first)));
-        }
+        attempt.start(join);
     }
 
     // ---- copying
 
-    private void proceed(Learner learner) {
-        while (isCurrent(learner)
-                && !learner.copies.isEmpty()
-                && learner.backlogBytes() <= BACKLOG_BYTES_MAX
-                && learner.bytesInFlight < charges.window(learner)) {
-            BlockRange range = learner.copies.getFirst();
-            if (!charges.reserve(learner, range.count() * Sizes.BLOCK_BYTES)) {
-                break;
+    public void onMessage(ProcessId from, CatchUpMessage message) {
+        if (message instanceof ResumableJoin request) {
+            onJoin(from, request);
+        } else if (message instanceof CatchUpMessage.OfAttempt reply
+                && reply.primaryEpoch() == primary.primaryEpoch()
+                && attemptOf(from, reply.learnId()) instanceof ResumableAttempt attempt) {
+            if (!(reply instanceof CatchUpMessage.Aborted)) {
+                attempt.onMessage(reply);
+            } else if (!group.boundLearners().contains(from)) {
+                abort("it has ended the catch-up", attempt.learner::equals);
             }
-            learner.copies.removeFirst();
-            learner.reading++;
-            gate.acquire(range, () -> readCopy(learner, range));
         }
-        if (learner.comparison != null) {
-            learner.comparison.proceed();
-        }
-        finishIfCaughtUp(learner);
     }
 
-    /** Reads and sends a copy while the range is locked. */
-    private void readCopy(Learner learner, BlockRange range) {
-        repair.readLocal(
-                range,
-                blocks -> {
-                    sendCopy(learner, range, blocks);
-                    gate.release(range);
-                });
-    }
-
-    private void sendCopy(Learner learner, BlockRange range, @Nullable Blocks blocks) {
-        learner.reading--;
-        if (!isCurrent(learner)) {
-            return;
+    public void onInventory(ProcessId from, Inventory inventory) {
+        if (attemptOf(from, inventory.learnId()) instanceof LogAttempt attempt) {
+            attempt.onInventory(inventory);
         }
-        if (blocks == null && range.count() > 1) {
-            // No member has the whole range intact. Retry block by block.
-            charges.refund(learner, range.count() * Sizes.BLOCK_BYTES);
-            charges.release(learner, range.count() * Sizes.BLOCK_BYTES);
-            for (int block = range.first(); block < range.end(); block++) {
-                learner.copies.addLast(new BlockRange(range.chunk(), block, 1));
-            }
-            proceed(learner);
-            return;
-        }
-        if (blocks == null) {
-            // The learner marks the block as lost, so that reads of it fail there too until it is
-            // overwritten.
-            LOG.error(LogMarkers.READ_FAILED, "{}: no member has an intact copy of {}", pg, range);
-            blocks =
-                    Blocks.checksummed(
-                            environment.rules().has(Rule.KEEP_LOST)
-                                    ? Payload.EMPTY
-                                    : Payload.zeros(Sizes.BLOCK_BYTES));
-        }
-        Copy copy =
-                new Copy(
-                        pg,
-                        primary.config().epoch(),
-                        primary.primaryEpoch(),
-                        learner.learnId,
-                        range,
-                        blocks);
-        charges.refund(learner, range.count() * Sizes.BLOCK_BYTES - blocks.bytesSet());
-        environment.counters().copiedBytes.add(blocks.bytesSet());
-        learner.copiedBytes += blocks.bytesSet();
-        primary.send(learner.process.node(), copy);
-        proceed(learner);
     }
 
     public void onCopyAck(ProcessId from, CopyAck ack) {
-        Learner learner = learner(from, ack.learnId());
-        if (learner != null) {
-            learner.progressNanos = environment.clock().nanos();
-            charges.release(learner, ack.bytes());
-            proceed(learner);
-        }
-    }
-
-    private void finishIfCaughtUp(Learner learner) {
-        if (isCurrent(learner)
-                && learner.listed
-                && !learner.doneSent
-                && learner.copies.isEmpty()
-                && learner.reading == 0
-                && learner.bytesInFlight == 0) {
-            learner.doneSent = true;
-            primary.send(
-                    learner.process.node(),
-                    new LearnDone(
-                            pg,
-                            primary.config().epoch(),
-                            primary.primaryEpoch(),
-                            learner.learnId,
-                            replica.committed(),
-                            replica.log()));
+        Attempt attempt = attemptOf(from, ack.learnId());
+        if (attempt != null) {
+            attempt.learner.progressNanos = environment.clock().nanos();
+            attempt.transfer.onCopyAck(ack);
+            attempt.proceed();
         }
     }
 
     public void onLearnDoneAck(ProcessId from, LearnDoneAck ack) {
-        Learner learner = learner(from, ack.learnId());
-        if (learner != null && learner.doneSent) {
+        Attempt attempt = attemptOf(from, ack.learnId());
+        if (attempt != null && attempt.learner.doneSent) {
+            Learner learner = attempt.learner;
             learner.progressNanos = environment.clock().nanos();
             learner.isCaughtUp = true;
             LOG.debug(
-                    "{}: {} has caught up, {} bytes copied{}",
+                    "{}: {} has caught up, {} bytes copied, method {}",
                     pg,
                     from,
                     learner.copiedBytes,
-                    learner.full ? " after a full comparison" : "");
+                    learner.method);
         }
     }
 
@@ -443,7 +307,8 @@ public final class CatchUp {
 
     /** Sends a new entry to every learner. */
     public void onAppend(Prepare prepare) {
-        for (Learner learner : learners.values()) {
+        for (Attempt attempt : attempts.values()) {
+            Learner learner = attempt.learner;
             learner.onSent(prepare.entry().sequence(), prepare.blocks().data().length());
             primary.send(learner.process.node(), prepare);
         }
@@ -451,11 +316,12 @@ public final class CatchUp {
 
     /** Handles an acknowledgement. Returns false if the sender is not a learner. */
     public boolean onPrepareAck(ProcessId from, PrepareAck ack) {
-        Learner learner = learners.get(from.node());
-        if (learner == null) {
+        Attempt attempt = attempts.get(from.node());
+        if (attempt == null) {
             return false;
         }
-        if (!isSame(learner, from)) {
+        Learner learner = attempt.learner;
+        if (!learner.process.equals(from)) {
             return true;
         }
         if (ack.failed()) {
@@ -467,7 +333,7 @@ public final class CatchUp {
         }
         learner.progressNanos = environment.clock().nanos();
         learner.onDurable(ack.durable());
-        proceed(learner);
+        attempt.proceed();
         return true;
     }
 
@@ -476,7 +342,7 @@ public final class CatchUp {
      * or null.
      */
     public @Nullable Learner readyForPromotion() {
-        for (Learner learner : learners.values()) {
+        for (Learner learner : learners()) {
             boolean isCaughtUp = learner.isCaughtUp || !environment.rules().has(Rule.PROMOTE_LEVEL);
             if (isCaughtUp
                     && learner.durable >= replica.committed()
@@ -490,14 +356,15 @@ public final class CatchUp {
     }
 
     public void close() {
+        learners().forEach(learner -> learner.isEnded = true);
         charges.setHasLearners(false);
-        charges.settle(this::isCurrent);
+        charges.settle();
     }
 
     // ---- timers and connections
 
     public void onTick(long nowNanos) {
-        for (Learner learner : learners.values()) {
+        for (Learner learner : learners()) {
             if (!learner.doneSent && !holdsCommits(learner)) {
                 charges.sendKeepalive(learner, nowNanos);
             }
@@ -506,11 +373,7 @@ public final class CatchUp {
                 "its device hangs",
                 learner ->
                         !group.boundLearners().contains(learner.process)
-                                && environment
-                                        .slowness()
-                                        .get()
-                                        .hangs()
-                                        .isHung(learner.process.node(), learner.device));
+                                && hangsForTooLong(learner, nowNanos));
         abort(
                 "it restarted or is unresponsive",
                 learner ->
@@ -519,11 +382,20 @@ public final class CatchUp {
                                         || isObsolete(learner)
                                         || nowNanos - learner.progressNanos
                                                 > timeoutNanos(learner)));
-        for (Learner learner : new ArrayList<>(learners.values())) {
-            proceed(learner);
+        for (Attempt attempt : List.copyOf(attempts.values())) {
+            attempt.problem()
+                    .ifPresentOrElse(
+                            problem -> abort(problem, attempt.learner::equals), attempt::onTick);
         }
-        charges.setHasLearners(!learners.isEmpty());
-        charges.settle(this::isCurrent);
+        charges.setHasLearners(!attempts.isEmpty());
+        charges.settle();
+    }
+
+    /** A brief hang only pauses a catch-up, unless commits wait for it. */
+    private boolean hangsForTooLong(Learner learner, long nowNanos) {
+        return environment.slowness().get().hangs().isHung(learner.process.node(), learner.device)
+                && (holdsCommits(learner)
+                        || nowNanos - learner.copiedNanos > timeoutNanos(learner));
     }
 
     private long timeoutNanos(Learner learner) {
@@ -536,24 +408,23 @@ public final class CatchUp {
     }
 
     /**
-     * Messages on the previous connection may be lost, so the catch-up restarts, unless promotion
+     * Messages on the previous connection may be lost, so the catch-up is aborted, unless promotion
      * is already proposed.
      */
     public void onConnected(ProcessId peer) {
-        Learner learner = learners.get(peer.node());
-        if (learner != null && !group.boundLearners().contains(learner.process)) {
-            abort("it reconnected", learner::equals);
+        Attempt attempt = attempts.get(peer.node());
+        if (attempt != null && !group.boundLearners().contains(attempt.learner.process)) {
+            abort("it reconnected", attempt.learner::equals);
         }
     }
 
-    private @Nullable Learner learner(ProcessId from, long learnId) {
-        Learner learner = learners.get(from.node());
-        return learner != null && learner.learnId == learnId && isSame(learner, from)
-                ? learner
-                : null;
+    private @Nullable Attempt attemptOf(ProcessId process) {
+        Attempt attempt = attempts.get(process.node());
+        return attempt != null && attempt.learner.process.equals(process) ? attempt : null;
     }
 
-    private boolean isCurrent(Learner learner) {
-        return !primary.isClosed() && learners.get(learner.process.node()) == learner;
+    private @Nullable Attempt attemptOf(ProcessId process, long learnId) {
+        Attempt attempt = attemptOf(process);
+        return attempt != null && attempt.learner.learnId == learnId ? attempt : null;
     }
 }

@@ -1,13 +1,24 @@
 package io.ashlar.replication.group.catchup;
 
-import io.ashlar.common.BlockRange;
+import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.ProcessId;
+import io.ashlar.replication.CatchUpMethod;
+import io.ashlar.replication.group.shared.CopyBudget;
+import io.ashlar.replication.wire.CatchUpProgress;
+import io.ashlar.replication.wire.GroupMessage.Join;
 import java.util.ArrayDeque;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /** A primary's state for one learner. Owned by the group's shard. */
 public final class Learner {
+    /**
+     * Commits wait for a learner with more than this many unacknowledged entry bytes. Otherwise a
+     * slow node that catches up on all groups at once would run out of memory.
+     */
+    private static final long BACKLOG_BYTES_MAX = 1 << 20;
+
     public final ProcessId process;
 
     /** The device that holds the learner's replica. Its membership will be bound to that device. */
@@ -20,28 +31,36 @@ public final class Learner {
     final long copyBytesMax;
 
     final long learnId;
-    final boolean full;
+    final CatchUpMethod method;
 
-    /** Whether it already has a replica, and is missing only recent writes. */
-    final boolean returns;
+    /** The first chunk that is compared, or copied in a rebuild, like all after it. */
+    private final Optional<ChunkId> comparedFrom;
 
     /** The sequence number of the first entry sent to it. */
     final long firstSequence;
 
-    /** Ranges still to be copied. */
-    final ArrayDeque<BlockRange> copies = new ArrayDeque<>();
+    final CopyPlan plan = new CopyPlan();
 
-    /** The full comparison, if the logs do not overlap. */
-    @Nullable ChunkMatch comparison;
+    /** Whether the catch-up is over, by a promotion, an abort or the end of the term. */
+    boolean isEnded;
 
-    /** Whether all missing ranges have been queued in {@link #copies}. */
-    boolean listed;
+    /** The work that this catch-up has done before {@link #comparedFrom}. */
+    long missedBytesDone;
 
-    /** The number of copies being read. */
-    int reading;
+    /** The work that this and earlier catch-ups have done from there on. */
+    long comparedBytes;
+
+    /** The pace of its newest copy. */
+    CopyBudget.Pace pace = CopyBudget.Pace.YIELDING;
+
+    /** When its node last asked for the minimum rate, if it has. */
+    private OptionalLong yieldNanos = OptionalLong.empty();
 
     /** Bytes read or sent that the learner has not acknowledged. */
     int bytesInFlight;
+
+    /** When it began, or its device last completed a request of the catch-up. */
+    long copiedNanos;
 
     /** When the last keepalive was sent. */
     long keepaliveNanos;
@@ -69,26 +88,46 @@ public final class Learner {
 
     Learner(
             ProcessId process,
-            DeviceId device,
-            long targetsIndex,
-            long copyBytesMax,
+            Join join,
             long learnId,
-            boolean full,
-            boolean returns,
+            CatchUpMethod method,
+            CatchUpProgress progress,
             long nextSequence,
             long nowNanos) {
         this.process = process;
-        this.device = device;
-        this.targetsIndex = targetsIndex;
-        this.copyBytesMax = copyBytesMax;
+        this.device = join.device();
+        this.targetsIndex = join.targetsIndex();
+        this.copyBytesMax = join.copyBytesMax();
         this.learnId = learnId;
-        this.full = full;
-        this.returns = returns;
-        this.listed = !full;
+        this.method = method;
+        this.comparedFrom = progress.unknownFrom();
+        this.comparedBytes = progress.comparedBytes();
         this.firstSequence = nextSequence;
         this.durable = nextSequence - 1;
         this.progressNanos = nowNanos;
         this.keepaliveNanos = nowNanos;
+        this.copiedNanos = nowNanos;
+    }
+
+    void onCompleted(ChunkId chunk, int bytes) {
+        if (comparedFrom.isPresent() && chunk.compareTo(comparedFrom.get()) >= 0) {
+            comparedBytes += bytes;
+        } else {
+            missedBytesDone += bytes;
+        }
+    }
+
+    long completedBytes() {
+        return missedBytesDone + comparedBytes;
+    }
+
+    void onYieldRequest(long nowNanos) {
+        yieldNanos = OptionalLong.of(nowNanos);
+    }
+
+    /** Whether its node has asked for the minimum rate within this time. */
+    boolean hasAskedToYield(long nowNanos, long withinNanos) {
+        return yieldNanos.isPresent() && nowNanos - yieldNanos.getAsLong() < withinNanos;
     }
 
     void onSent(long sequence, int bytes) {
@@ -104,8 +143,8 @@ public final class Learner {
         }
     }
 
-    /** Returns the bytes of unacknowledged entries. */
-    long backlogBytes() {
-        return backlogBytes;
+    /** Whether it has left many entries unacknowledged. */
+    boolean isBehind() {
+        return backlogBytes > BACKLOG_BYTES_MAX;
     }
 }

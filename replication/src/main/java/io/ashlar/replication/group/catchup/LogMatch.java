@@ -4,14 +4,16 @@ import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.common.BlockRange;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.wire.Codec;
 import io.ashlar.replication.wire.GroupMessage.Join;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * The ranges that a learner needs, computed from its log and the primary's (docs/protocol.md,
- * "Learners").
+ * The ranges that a learner needs before format version 5, computed from its log and the primary's
+ * (docs/protocol.md, "Learners").
  *
  * @param full whether the logs do not overlap, so that any chunk may differ
  * @param sequence the last entry common to both logs, or 0
@@ -20,6 +22,16 @@ import java.util.Set;
  */
 record LogMatch(boolean full, long sequence, Set<BlockRange> lacking) {
     private static final LogMatch FULL = new LogMatch(true, 0, Set.of());
+
+    /** Adds the ranges of the primary's uncommitted entries, and merges all ranges. */
+    LogMatch with(List<BlockRange> uncommitted) {
+        List<BlockRange> named = new ArrayList<>(lacking);
+        named.addAll(uncommitted);
+        List<BlockRange> union = RangeUnion.of(named);
+        return full || union.size() > Codec.ENTRIES_MAX
+                ? FULL
+                : new LogMatch(false, sequence, new LinkedHashSet<>(union));
+    }
 
     /**
      * Compares the logs from their first common sequence number to the first difference in epoch or

@@ -124,7 +124,11 @@ final class CodingTerm {
         if (charged == 0) {
             then.run();
         } else if (copies.begin(
-                environment.self(), Long.MAX_VALUE, charged, false, environment.clock().nanos())) {
+                environment.self(),
+                Long.MAX_VALUE,
+                charged,
+                CopyBudget.Pace.YIELDING,
+                environment.clock().nanos())) {
             copies.end(environment.self(), charged);
             then.run();
         } else {

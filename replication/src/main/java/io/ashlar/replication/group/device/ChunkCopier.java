@@ -11,6 +11,8 @@ import io.ashlar.common.Sizes;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.replica.GroupContext;
+import io.ashlar.replication.group.shared.CopyBudget;
+import io.ashlar.replication.group.shared.CopyPriority;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -72,6 +74,7 @@ final class ChunkCopier {
     private boolean isRunning;
     private boolean isStopped;
     private long copiedBytes;
+    private CopyBudget.Pace pace = CopyBudget.Pace.YIELDING;
 
     /** When it began, or last had a range to copy. */
     private long activeNanos;
@@ -133,9 +136,12 @@ final class ChunkCopier {
             long now = environment.clock().nanos();
             activeNanos = now;
             Piece piece = new Piece(ranges.getFirst(), now);
-            if (!environment
-                    .copies()
-                    .begin(environment.self(), Long.MAX_VALUE, piece.bytes(), false, now)) {
+            CopyBudget budget = environment.copies();
+            pace =
+                    budget.priority().isOutranked(CopyPriority.REDUNDANT, now)
+                            ? CopyBudget.Pace.FLOOR
+                            : CopyBudget.Pace.YIELDING;
+            if (!budget.begin(environment.self(), Long.MAX_VALUE, piece.bytes(), pace, now)) {
                 return;
             }
             ranges.removeFirst();
@@ -217,7 +223,7 @@ final class ChunkCopier {
         }
         copiedBytes += bytes;
         environment.counters().movedBytes.add(bytes);
-        environment.copies().refund(piece.bytes() - bytes);
+        environment.copies().refund(piece.bytes() - bytes, pace);
         return copies;
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.replication.group.device;
 
+import io.ashlar.chunkstore.ChangedRange;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.chunkstore.GroupContents;
@@ -18,6 +19,7 @@ import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.data.Payload;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -148,6 +150,22 @@ public final class ReplicaDevice implements ChunkDevice {
     }
 
     @Override
+    public void storedBlocks(
+            PgId pg, List<ChunkId> chunks, Executor executor, Consumer<List<BitSet>> done) {
+        current.device.storedBlocks(pg, chunks, executor, current.counted(done));
+    }
+
+    @Override
+    public void changes(
+            PgId pg,
+            Optional<BlockRange> after,
+            int max,
+            Executor executor,
+            Consumer<List<ChangedRange>> done) {
+        current.device.changes(pg, after, max, executor, current.counted(done));
+    }
+
+    @Override
     public void digest(PgId pg, ChunkId chunk, Executor executor, Consumer<Long> done) {
         current.device.digest(pg, chunk, executor, current.counted(done));
     }
@@ -155,6 +173,12 @@ public final class ReplicaDevice implements ChunkDevice {
     @Override
     public void inspect(PgId pg, BlockRange range, Executor executor, Consumer<Inspection> done) {
         current.device.inspect(pg, range, executor, current.counted(done));
+    }
+
+    @Override
+    public void inspectHashes(
+            PgId pg, BlockRange range, Executor executor, Consumer<Inspection> done) {
+        current.device.inspectHashes(pg, range, executor, current.counted(done));
     }
 
     @Override

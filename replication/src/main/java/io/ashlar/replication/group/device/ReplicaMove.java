@@ -7,6 +7,8 @@ import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.MoveOutcome;
 import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.group.replica.ChangeCursor;
+import io.ashlar.replication.group.replica.ChangeRecord;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.LearnState;
 import io.ashlar.replication.group.replica.Replica;
@@ -90,7 +92,7 @@ final class ReplicaMove implements Mirror.Listener {
         mirror.writeToTarget(
                 List.of(
                         new StoreOp.PutState(group.id(), LearnState.encode(incomplete)),
-                        new StoreOp.ReplaceLog(group.id(), replica.log())),
+                        new StoreOp.ReplaceLog(group.id(), replica.logAsSubmitted())),
                 () -> {});
         // Completes after all earlier writes, which were not mirrored.
         mirror.write(
@@ -102,11 +104,37 @@ final class ReplicaMove implements Mirror.Listener {
     /** If the source has refused an earlier entry, the target's log lists data that is missing. */
     private void startCopy(Replica replica) {
         String failure = replica.failure();
-        if (failure == null) {
-            copier.start();
-        } else {
+        if (failure != null) {
             cancel(failure);
+        } else if (environment.rules().has(Rule.RECORD_MOVES)) {
+            copyChanges(
+                    replica.changes(), replica.changes().cursor(), replica.changes().generation());
+        } else {
+            copier.start();
         }
+    }
+
+    /**
+     * Copies the change record before the chunks. Newer ranges reach the target by the mirror, and
+     * so does the record's deletion.
+     */
+    private void copyChanges(ChangeRecord record, ChangeCursor cursor, long generation) {
+        cursor.next(page -> {
+            if (state != State.COPYING) {
+                return;
+            }
+            if (record.generation() != generation || record.storedHistory().runs().isEmpty()) {
+                copier.start();
+                return;
+            }
+            mirror.writeToTarget(
+                    List.of(
+                            new StoreOp.NoteChanges(group.id(), page, true),
+                            new StoreOp.PutHistory(group.id(), record.storedHistory().encode())),
+                    cursor.isAtEnd()
+                            ? copier::start
+                            : () -> copyChanges(record, cursor, generation));
+        });
     }
 
     @Override

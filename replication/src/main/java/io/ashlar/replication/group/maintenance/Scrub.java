@@ -1,5 +1,6 @@
 package io.ashlar.replication.group.maintenance;
 
+import io.ashlar.chunkstore.BlockHashes;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.Inspection;
 import io.ashlar.common.BlockRange;
@@ -56,6 +57,10 @@ public final class Scrub implements MaintenanceTask {
     private static final class Pass {
         final ScrubRecord.Order order;
         final ScrubBudget.Lane lane;
+
+        /** Whether the present piece is compared by hashes, not by checksums. */
+        boolean isByHashes;
+
         final ArrayDeque<ChunkId> chunks = new ArrayDeque<>();
         Optional<ChunkId> after;
         boolean isListed;
@@ -438,20 +443,23 @@ public final class Scrub implements MaintenanceTask {
             return;
         }
         running.stepBeganNanos = environment.clock().nanos();
+        running.isByHashes =
+                group.view().versions().active() >= ScrubMessage.InspectHashes.FORMAT_VERSION;
+        long epoch = primary.config().epoch();
         Query<Inspection> query =
                 sendQuery(
                         id ->
-                                new ScrubMessage.Inspect(
-                                        group.id(), primary.config().epoch(), id, range),
+                                running.isByHashes
+                                        ? new ScrubMessage.InspectHashes(
+                                                group.id(), epoch, id, range)
+                                        : new ScrubMessage.Inspect(group.id(), epoch, id, range),
                         found -> evaluate(running, range, found),
                         () -> inspect(running, range));
         inspections = query;
-        replica.device()
-                .inspect(
-                        group.id(),
-                        range,
-                        shard,
-                        own -> answered(inspections, query.id, environment.self(), own));
+        replica.inspect(
+                range,
+                running.isByHashes,
+                own -> answered(inspections, query.id, environment.self(), own));
     }
 
     private void evaluate(Pass running, BlockRange range, SortedMap<NodeId, Inspection> copies) {
@@ -571,7 +579,7 @@ public final class Scrub implements MaintenanceTask {
                 next.verdict.sources(),
                 next.block,
                 blocks -> {
-                    if (blocks != null && blocks.checksums()[0] == next.verdict.checksum()) {
+                    if (blocks != null && sumOf(running, blocks) == next.verdict.checksum()) {
                         running.repairsOpen++;
                         primary.appendContents(next.block, blocks, _ -> onRepaired(running));
                     } else {
@@ -583,6 +591,10 @@ public final class Scrub implements MaintenanceTask {
                     }
                     repair(running, range, repairs);
                 });
+    }
+
+    private static int sumOf(Pass running, Blocks block) {
+        return running.isByHashes ? BlockHashes.shortOf(block, 0) : block.checksums()[0];
     }
 
     private void onRepaired(Pass running) {

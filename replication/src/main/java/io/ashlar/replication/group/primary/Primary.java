@@ -412,6 +412,9 @@ public final class Primary implements PrimaryTerm {
                 && reconciliation.isAppended()
                 && !log.hasPending()) {
             state = State.SERVING;
+            if (reconciliation.hasAppended()) {
+                replica.commitTo(log.nextSequence() - 1); // the last range may have had no entry
+            }
             log.fsync(_ -> {}); // the in-sync set may have shrunk
             requests.resume();
             maintenance.forEach(MaintenanceTask::onServing);
@@ -465,8 +468,18 @@ public final class Primary implements PrimaryTerm {
         requests.maps().onAppend(entry.range().chunk());
     }
 
-    void onCommit() {
-        reconciliation.onCommit(replica.committed());
+    /**
+     * The next primary reconciles only the entries above its commit point. So that point must not
+     * pass a former term's entry before the entry that rewrites its range has been sent.
+     */
+    boolean mayAdvanceCommitPoint() {
+        return state == State.SERVING
+                || reconciliation.isAppended()
+                || !environment.rules().has(Rule.RECONCILE_WHOLE);
+    }
+
+    void onCommit(long sequence) {
+        reconciliation.onCommit(sequence);
         requests.onCommit();
         serveIfReconciled();
     }

@@ -45,6 +45,8 @@ final class Reconciliation {
     /** At most one piece waits for the budget, so groups take turns. */
     private @Nullable Piece waiting;
 
+    private boolean hasAppended;
+
     Reconciliation(Primary primary, GroupContext group, ReconcileBudget budget) {
         this.primary = primary;
         this.group = group;
@@ -60,6 +62,11 @@ final class Reconciliation {
     /** Whether every range has been appended. */
     boolean isAppended() {
         return left.isEmpty() && waiting == null && reading.isEmpty();
+    }
+
+    /** Whether any range has been appended. */
+    boolean hasAppended() {
+        return hasAppended;
     }
 
     void onCommit(long committed) {
@@ -122,6 +129,7 @@ final class Reconciliation {
             } else {
                 piece.permit.release(); // the entry carries no data
             }
+            hasAppended = true;
             primary.appendContents(piece.range, blocks, null);
         }
         readMore();

@@ -348,7 +348,7 @@ final class Replicator {
      * have.
      */
     void tryCommit() {
-        boolean committedAny = false;
+        long lastCommitted = 0;
         while (!primary.isClosed()
                 && !pending.isEmpty()
                 && !primary.readLeases().areHeldByNonMembers()) {
@@ -357,8 +357,10 @@ final class Replicator {
                 break;
             }
             pending.removeFirst();
-            replica.commitTo(head.entry.sequence());
-            committedAny = true;
+            if (primary.mayAdvanceCommitPoint()) {
+                replica.commitTo(head.entry.sequence());
+            }
+            lastCommitted = head.entry.sequence();
             if (!head.cached) {
                 fsyncedThrough = head.entry.sequence();
             }
@@ -377,8 +379,8 @@ final class Replicator {
                 times.onReplied();
             }
         }
-        if (committedAny && !primary.isClosed()) {
-            primary.onCommit();
+        if (lastCommitted > 0 && !primary.isClosed()) {
+            primary.onCommit(lastCommitted);
         }
     }
 

@@ -4,19 +4,29 @@ import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.GroupContents;
+import io.ashlar.chunkstore.Inspection;
 import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.chunkstore.ReadResult;
 import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.chunkstore.WriteResult;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.Check;
+import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
+import io.ashlar.common.Sizes;
+import io.ashlar.replication.PgRules;
+import io.ashlar.replication.ReplicationSettings;
+import io.ashlar.replication.wire.CatchUpMessage.ResumableStart;
+import io.ashlar.replication.wire.CatchUpMessage.StoredChunk;
 import io.ashlar.replication.wire.Codec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +61,8 @@ public final class Replica {
     private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private final LayerMaps layerMaps;
+    private final ChangeRecord changes;
+    private final BooleanSupplier keepsChanges;
     private long committed;
     private long committedStored;
     private @Nullable LearnState learnState;
@@ -63,11 +75,24 @@ public final class Replica {
     /** How many of those are known to be durable. */
     private long fsyncedWrites;
 
-    public Replica(PgId pg, ChunkDevice device, Shard shard, int logEntriesMax) {
+    /**
+     * @param keepsChanges whether entries that leave the log must enter the change record
+     */
+    public Replica(
+            PgId pg,
+            ChunkDevice device,
+            Shard shard,
+            ReplicationSettings settings,
+            PgRules rules,
+            BooleanSupplier keepsChanges) {
         this.pg = pg;
         this.device = device;
         this.shard = shard;
-        this.logEntriesMax = logEntriesMax;
+        this.logEntriesMax = settings.logEntriesMax();
+        this.keepsChanges = keepsChanges;
+        this.changes =
+                new ChangeRecord(
+                        pg, device, shard, settings, rules, (ops, done) -> write(null, ops, done));
         this.log = new ArrayList<>();
         this.layerMaps =
                 new LayerMaps(
@@ -87,6 +112,11 @@ public final class Replica {
         committed = contents.committed();
         committedStored = committed;
         learnState = LearnState.decode(contents.state());
+        changes.load(contents);
+    }
+
+    public ChangeRecord changes() {
+        return changes;
     }
 
     public LayerMaps layerMaps() {
@@ -139,6 +169,11 @@ public final class Replica {
 
     public List<LogEntry> log() {
         return List.copyOf(log);
+    }
+
+    /** The log as the device will have it, if it accepts the truncation in flight. */
+    public List<LogEntry> logAsSubmitted() {
+        return List.copyOf(log.subList(changes.leavingEntries(), log.size()));
     }
 
     /** Returns the entries after a sequence number. */
@@ -225,11 +260,46 @@ public final class Replica {
         write(range, ops(new StoreOp.Lose(pg, range)), done);
     }
 
+    /** Deletes one layer of a chunk without a log entry. */
+    public void erase(ChunkId chunk, Consumer<Boolean> done) {
+        var all = new BlockRange(chunk, 0, Sizes.CHUNK_BYTES_MAX / Sizes.BLOCK_BYTES);
+        write(all, ops(new StoreOp.Erase(pg, pg, chunk)), done);
+    }
+
+    /**
+     * Takes over the primary's log, and records what the replica lacks of it. {@code done} runs
+     * after all earlier writes.
+     */
+    public void adoptLog(ResumableStart start, @Nullable LearnState state, Consumer<Boolean> done) {
+        List<StoreOp> ops = new ArrayList<>(changes.adopt(start, log));
+        log.clear();
+        log.addAll(start.log());
+        committed = start.committed();
+        committedStored = committed;
+        learnState = state;
+
+        ops.add(new StoreOp.ReplaceLog(pg, start.log()));
+        ops.add(new StoreOp.Committed(pg, committed));
+        ops.add(new StoreOp.PutState(pg, LearnState.encode(state)));
+        write(null, ops, done);
+    }
+
+    /**
+     * Stores what a learner still lacks of an adopted log.
+     *
+     * @param state null if it has caught up
+     */
+    public void storeLearnState(@Nullable LearnState state, Consumer<Boolean> done) {
+        learnState = state;
+        write(null, ops(new StoreOp.PutState(pg, LearnState.encode(state))), done);
+    }
+
     /**
      * Truncates the log after {@code match}, and records what is missing. {@code done} runs after
      * all earlier writes.
      */
     public void beginLearning(long match, LearnState state, Consumer<Boolean> done) {
+        changes.forget();
         log.subList(firstAbove(match), log.size()).clear();
         learnState = state;
         List<StoreOp> ops = new ArrayList<>(ops(new StoreOp.ReplaceLog(pg, List.copyOf(log))));
@@ -286,12 +356,48 @@ public final class Replica {
         committedStored = 0;
         learnState = null;
         layerMaps.clear();
+        changes.load(GroupContents.EMPTY);
         write(null, List.of(new StoreOp.DropGroup(pg)), done);
     }
 
     /** Reads blocks. The result includes earlier appends only after {@link #whenQuiet}. */
     public void read(BlockRange range, Consumer<ReadResult> done) {
         device.read(pg, range, shard, done);
+    }
+
+    /**
+     * Lists the next chunks with their blocks, without reading data.
+     *
+     * @param done receives them, and whether they are the last
+     */
+    public void listStored(
+            Optional<ChunkId> after, int max, BiConsumer<List<StoredChunk>, Boolean> done) {
+        device.chunks(
+                pg,
+                after,
+                max,
+                shard,
+                chunks ->
+                        device.storedBlocks(
+                                pg,
+                                chunks,
+                                shard,
+                                blocks -> {
+                                    List<StoredChunk> page = new ArrayList<>();
+                                    for (int i = 0; i < chunks.size(); i++) {
+                                        page.add(new StoredChunk(chunks.get(i), blocks.get(i)));
+                                    }
+                                    done.accept(page, chunks.size() < max);
+                                }));
+    }
+
+    /** Verifies blocks for a scrub, and reports their checksums or hashes. */
+    public void inspect(BlockRange range, boolean byHashes, Consumer<Inspection> done) {
+        if (byHashes) {
+            device.inspectHashes(pg, range, shard, done);
+        } else {
+            device.inspect(pg, range, shard, done);
+        }
     }
 
     /** Runs the task once no write to the range is in flight. */
@@ -361,14 +467,21 @@ public final class Replica {
         }
     }
 
-    /** A refused commit point or truncation is no failure, since the next one replaces it. */
     private void onRefused(List<StoreOp> ops) {
-        if (ops.stream()
-                .allMatch(op -> op instanceof StoreOp.Committed || op instanceof StoreOp.TrimLog)) {
+        if (ops.stream().allMatch(Replica::mayBeRefused)) {
             committedStored = 0;
         } else {
             failure = "device " + device.id() + " is full";
         }
+    }
+
+    /** These are no failure, since the next commit point or truncation makes up for them. */
+    private static boolean mayBeRefused(StoreOp op) {
+        return op instanceof StoreOp.Committed
+                || op instanceof StoreOp.TrimLog
+                || op instanceof StoreOp.NoteChanges
+                || op instanceof StoreOp.PutHistory
+                || op instanceof StoreOp.ForgetChanges;
     }
 
     private void wakeWaiters() {
@@ -389,11 +502,28 @@ public final class Replica {
     }
 
     /**
-     * Truncates old committed entries. During catch-up, a learner's entries after the match point
-     * record what it may be missing; if there are too many, everything is marked dirty instead.
+     * Begins or deletes the change record without waiting for the log to fill. A split sees from
+     * the record that its children need the whole log.
+     */
+    public void updateChangeRecord() {
+        if (failure != null) {
+            return;
+        }
+        if (!keepsChanges.getAsBoolean()) {
+            changes.forget();
+        } else if (changes.isEmpty() && !changes.isNoting() && !log.isEmpty()) {
+            changes.note(List.of(log.getFirst()), () -> {});
+        }
+    }
+
+    /**
+     * Truncates the entries before the commit point, down to three quarters of the limit. The entry
+     * at that point stays, since every member has it. Before format version 5, a learner's entries
+     * after the match point record what it may be missing; if there are too many, everything is
+     * marked dirty instead.
      */
     private void trimLog() {
-        if (log.size() <= logEntriesMax) {
+        if (log.size() <= logEntriesMax || changes.isNoting()) {
             return;
         }
         LearnState state = learnState;
@@ -404,8 +534,17 @@ public final class Replica {
             learnState = new LearnState(0, true, List.of());
             write(null, ops(new StoreOp.PutState(pg, LearnState.encode(learnState))), _ -> {});
         }
-        int surplus = Math.min(log.size() - logEntriesMax * 3 / 4, firstAbove(committed));
-        if (surplus > 0) {
+        int surplus = Math.min(log.size() - logEntriesMax * 3 / 4, firstAbove(committed) - 1);
+        if (surplus > 0 && keepsChanges.getAsBoolean()) {
+            int count = Math.min(surplus, logEntriesMax);
+            changes.note(
+                    List.copyOf(log.subList(0, count + 1)),
+                    () -> {
+                        log.subList(0, count).clear();
+                        trimLog();
+                    });
+        } else if (surplus > 0) {
+            changes.forget();
             long through = log.get(surplus - 1).sequence();
             log.subList(0, surplus).clear();
             write(null, ops(new StoreOp.TrimLog(pg, through)), _ -> {});

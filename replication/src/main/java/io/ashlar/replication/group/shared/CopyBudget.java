@@ -14,9 +14,8 @@ import java.util.concurrent.atomic.LongAdder;
  *
  * <p>The rate halves, down to a floor, while many host requests are queued or their latency is well
  * above its recent minimum. It then rises in small steps. It is never zero, so every rebuild
- * finishes, and it is at its maximum while hosts are idle. Copies are {@code urgent} after a brief
- * absence, or when the group cannot accept writes without them. Urgent copies count as in flight
- * but are not rate-limited.
+ * finishes, and it is at its maximum while hosts are idle. A copy's {@link Pace} says which rate
+ * applies to it. All copies count as in flight.
  *
  * <p>Chunks are striped over all devices, so the floor and the measures of host load are per
  * device. While hosts leave the devices mostly unused, the rate rises quickly and tolerates more
@@ -76,6 +75,20 @@ public final class CopyBudget {
 
     private static final long SECOND = 1_000_000_000L;
 
+    /** The rate that limits a copy. */
+    public enum Pace {
+        /** None. */
+        UNLIMITED,
+        /** The maximum, whatever the hosts do. */
+        CEILING,
+        /** The rate that yields to hosts. */
+        YIELDING,
+        /** The minimum, while less redundant groups are copying. */
+        FLOOR
+    }
+
+    private record CatchUp(int rank, long sinceNanos) {}
+
     private static final class InFlight {
         long bytes;
     }
@@ -128,13 +141,16 @@ public final class CopyBudget {
     private final Latency reads = new Latency();
     private final Latency writes = new Latency();
     private final Map<ProcessId, InFlight> inFlight = new TreeMap<>(CopyBudget::compare);
-    private final Map<PgId, Long> catchUpSince = new TreeMap<>();
+    private final Map<PgId, CatchUp> catchUps = new TreeMap<>();
+    private final CopyPriority priority = new CopyPriority();
     private int devices = 1;
     private double load;
     private long floor;
     private long ceiling;
     private double rate;
     private double credit;
+    private double ceilingCredit;
+    private double floorCredit;
     private boolean seen;
     private long creditNanos;
     private long stepNanos;
@@ -232,15 +248,22 @@ public final class CopyBudget {
     }
 
     private void refill(long nowNanos) {
-        credit = Math.min(burst(), credit + rate * (nowNanos - creditNanos) / SECOND);
+        double seconds = (double) (nowNanos - creditNanos) / SECOND;
+        credit = Math.min(burst(rate), credit + rate * seconds);
+        ceilingCredit = Math.min(burst(ceiling), ceilingCredit + ceiling * seconds);
+        floorCredit = Math.min(burst(floor), floorCredit + floor * seconds);
         creditNanos = nowNanos;
     }
 
-    private double burst() {
-        return rate * BURST_NANOS / SECOND;
+    private static double burst(double bytesPerSecond) {
+        return bytesPerSecond * BURST_NANOS / SECOND;
     }
 
     // ---- copies
+
+    public CopyPriority priority() {
+        return priority;
+    }
 
     /**
      * Tries to start a copy; on success, {@link #end} must follow. A learner with nothing in flight
@@ -249,14 +272,17 @@ public final class CopyBudget {
      * @param share the bytes that the learner allows this process to have in flight
      */
     public synchronized boolean begin(
-            ProcessId learner, long share, int bytes, boolean urgent, long nowNanos) {
+            ProcessId learner, long share, int bytes, Pace pace, long nowNanos) {
         if (!seen) {
             onTick(nowNanos);
         }
         refill(nowNanos);
         InFlight its = inFlight.get(learner);
         boolean fits = its == null || its.bytes + bytes <= share;
-        if (!fits || (!urgent && credit < 0)) {
+        if (!fits
+                || (pace == Pace.FLOOR && floorCredit < 0)
+                || (pace != Pace.UNLIMITED && ceilingCredit < 0)
+                || (pace == Pace.YIELDING && credit < 0)) {
             return false;
         }
         if (its == null) {
@@ -264,15 +290,23 @@ public final class CopyBudget {
             inFlight.put(learner, its);
         }
         its.bytes += bytes;
-        if (!urgent) {
-            credit -= bytes;
-        }
+        credit -= pace == Pace.YIELDING ? bytes : 0;
+        floorCredit -= pace == Pace.FLOOR ? bytes : 0;
+        ceilingCredit -= pace == Pace.UNLIMITED ? 0 : bytes;
         return true;
     }
 
-    /** Refunds rate for non-urgent bytes that did not have to be copied. */
-    public synchronized void refund(long bytes) {
-        credit = Math.min(burst(), credit + bytes);
+    /** Refunds rate for bytes that did not have to be copied. */
+    public synchronized void refund(long bytes, Pace pace) {
+        if (pace == Pace.YIELDING) {
+            credit = Math.min(burst(rate), credit + bytes);
+        }
+        if (pace == Pace.FLOOR) {
+            floorCredit = Math.min(burst(floor), floorCredit + bytes);
+        }
+        if (pace != Pace.UNLIMITED) {
+            ceilingCredit = Math.min(burst(ceiling), ceilingCredit + bytes);
+        }
     }
 
     /** Releases in-flight bytes that were acknowledged or abandoned. */
@@ -292,15 +326,17 @@ public final class CopyBudget {
      * Whether a group may start a catch-up. While host I/O is waiting, one group per device catches
      * up at a time: each learner adds a replica to every write, so concurrent catch-ups cost more
      * than sequential ones. A group excludes others for at most a minute, since only its own disk
-     * may be slow.
+     * may be slow, and never a group of a lower {@linkplain CopyPriority rank}.
      */
-    public synchronized boolean mayStartCatchUp(PgId pg, long nowNanos) {
+    public synchronized boolean mayStartCatchUp(PgId pg, int rank, long nowNanos) {
         if (!yields()) {
             return true;
         }
         int others = 0;
-        for (Map.Entry<PgId, Long> other : catchUpSince.entrySet()) {
-            if (!other.getKey().equals(pg) && nowNanos - other.getValue() < EXCLUSIVE_NANOS) {
+        for (Map.Entry<PgId, CatchUp> other : catchUps.entrySet()) {
+            if (!other.getKey().equals(pg)
+                    && other.getValue().rank <= rank
+                    && nowNanos - other.getValue().sinceNanos < EXCLUSIVE_NANOS) {
                 others++;
             }
         }
@@ -309,15 +345,16 @@ public final class CopyBudget {
 
     /** The number of groups that have learners. */
     public synchronized int catchUps() {
-        return catchUpSince.size();
+        return catchUps.size();
     }
 
     /** Records whether a group has learners. Must be called whenever that may have changed. */
-    public synchronized void setHasLearners(PgId pg, boolean hasLearners, long nowNanos) {
+    public synchronized void setHasLearners(PgId pg, boolean hasLearners, int rank, long nowNanos) {
         if (hasLearners) {
-            catchUpSince.putIfAbsent(pg, nowNanos);
+            CatchUp known = catchUps.get(pg);
+            catchUps.put(pg, new CatchUp(rank, known == null ? nowNanos : known.sinceNanos));
         } else {
-            catchUpSince.remove(pg);
+            catchUps.remove(pg);
         }
     }
 

@@ -136,8 +136,12 @@ public record GroupEnvironment(
         }
     }
 
-    /** Whether a replica is too slow to join its group, or isolated and not needed. Thread-safe. */
-    public boolean isKeptOut(PgId pg, NodeId node, DeviceId device) {
+    /**
+     * Whether a replica is too slow to join its group, or isolated and not needed. Thread-safe.
+     *
+     * @param resumes whether it continues an interrupted catch-up
+     */
+    public boolean isKeptOut(PgId pg, NodeId node, DeviceId device, boolean resumes) {
         ControlState view = metadata.state();
         NodeRecord record = view.nodes().get(node);
         PgConfig config = view.placementGroups().get(pg);
@@ -149,7 +153,7 @@ public record GroupEnvironment(
             return config.members().size() >= pool.inSyncMin();
         }
         Slowness slow = slowness.get();
-        return !slow.isEmpty() && slow.excludes(view, pg, node, device, leases::isLeaving);
+        return !slow.isEmpty() && slow.excludes(view, pg, node, device, resumes, leases::isLeaving);
     }
 
     public FragmentClient fragments() {

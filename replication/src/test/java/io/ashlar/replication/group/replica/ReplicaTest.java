@@ -14,18 +14,16 @@ import io.ashlar.common.LayerSpan;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.RandomSource;
-import io.ashlar.common.Shard;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
 import io.ashlar.replication.PgRules;
+import io.ashlar.replication.ReplicationSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,32 +36,6 @@ class ReplicaTest {
     private static final int TOO_MANY_BLOCKS = 16 * (1 << 20) / Sizes.BLOCK_BYTES;
 
     @TempDir Path directory;
-
-    /** Runs its tasks when the test asks for it. */
-    private static final class QueuedShard implements Shard {
-        private final LinkedBlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
-
-        @Override
-        public void execute(Runnable task) {
-            tasks.add(task);
-        }
-
-        @Override
-        public boolean isCurrent() {
-            return true;
-        }
-
-        @Override
-        public Cancellable schedule(long delayNanos, Runnable task) {
-            throw new AssertionError("a replica waits for nothing but its device");
-        }
-
-        void runOne() throws InterruptedException {
-            Runnable task = tasks.poll(30, TimeUnit.SECONDS);
-            assertThat(task).as("an answer of the device").isNotNull();
-            task.run();
-        }
-    }
 
     private DeviceConfig config() {
         return DeviceConfig.of(directory, new UUID(1, 2), new NodeId(1), new BootTimeClock())
@@ -97,7 +69,14 @@ class ReplicaTest {
         List<Boolean> stored = new ArrayList<>();
         List<LogEntry> log = List.of(entry(1, 1), entry(2, 1), entry(3, TOO_MANY_BLOCKS));
         try (ChunkDevice device = RocksChunkDevice.open(config(), _ -> false)) {
-            Replica replica = new Replica(PG, device, shard, 100);
+            Replica replica =
+                    new Replica(
+                            PG,
+                            device,
+                            shard,
+                            ReplicationSettings.DEFAULT,
+                            PgRules.ALL,
+                            () -> false);
             replica.beginLearning(0, new LearnState(0, true, List.of()), _ -> {});
             replica.append(entry(2, 1), data(1), false, stored::add);
             replica.append(entry(3, TOO_MANY_BLOCKS), data(TOO_MANY_BLOCKS), false, stored::add);

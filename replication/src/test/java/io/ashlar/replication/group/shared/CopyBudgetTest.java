@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
+import io.ashlar.replication.group.shared.CopyBudget.Pace;
 import org.junit.jupiter.api.Test;
 
 /** Copies never starve hosts, never starve themselves, and never fill a learner's memory. */
@@ -32,7 +33,7 @@ class CopyBudgetTest {
                 }
             }
             budget.onTick(now);
-            while (bytes < Long.MAX_VALUE && budget.begin(ONE, MOST, PIECE, false, now)) {
+            while (bytes < Long.MAX_VALUE && budget.begin(ONE, MOST, PIECE, Pace.YIELDING, now)) {
                 budget.end(ONE, PIECE);
                 bytes += PIECE;
                 if (bytes > 2 * MOST * (nanos / SECOND + 1)) {
@@ -104,13 +105,13 @@ class CopyBudgetTest {
         run(3 * SECOND, 20, 10 * MILLI);
         now += CopyBudget.STEP_NANOS;
         int begun = 0;
-        while (begun < 1_000 && budget.begin(ONE, MOST, PIECE, false, now)) {
+        while (begun < 1_000 && budget.begin(ONE, MOST, PIECE, Pace.YIELDING, now)) {
             budget.end(ONE, PIECE);
-            budget.refund(PIECE);
+            budget.refund(PIECE, Pace.YIELDING);
             begun++;
         }
         assertThat(begun).isEqualTo(1_000);
-        assertThat(budget.begin(ONE, MOST, PIECE, false, now)).isTrue();
+        assertThat(budget.begin(ONE, MOST, PIECE, Pace.YIELDING, now)).isTrue();
     }
 
     /** Protects a short absence from becoming a long one, and a group that takes no writes. */
@@ -119,22 +120,40 @@ class CopyBudgetTest {
         run(10 * SECOND, 20, 2 * MILLI);
         run(3 * SECOND, 20, 10 * MILLI);
         for (int i = 0; i < 1_000; i++) {
-            assertThat(budget.begin(ONE, MOST, PIECE, true, now)).isTrue();
+            assertThat(budget.begin(ONE, MOST, PIECE, Pace.UNLIMITED, now)).isTrue();
         }
         assertThat(budget.bytesInFlight()).isEqualTo(1_000L * PIECE);
+    }
+
+    /** Protects a group's last replica from hosts, and a slow link from that group. */
+    @Test
+    void copiesAtTheCeilingIgnoreHostsButNotTheMaximum() {
+        run(10 * SECOND, 20, 2 * MILLI);
+        run(3 * SECOND, 20, 10 * MILLI);
+        long bytes = 0;
+        for (long end = now + SECOND; now < end; now += 10 * MILLI) {
+            for (;
+                    bytes < 2 * MOST && budget.begin(ONE, MOST, PIECE, Pace.CEILING, now);
+                    bytes += PIECE) {
+                budget.end(ONE, PIECE);
+            }
+        }
+        assertThat(budget.bytesPerSecond()).isEqualTo(FLOOR);
+        assertThat(bytes).isBetween(9 * MOST / 10, 12 * MOST / 10);
     }
 
     /** Protects a learner's memory, which all groups fill at once, even when it is urgent. */
     @Test
     void aLearnerGetsNoMoreThanItAllowsOverAllGroups() {
         for (int i = 0; i < 4; i++) {
-            assertThat(budget.begin(ONE, 4 * PIECE, PIECE, true, now)).isTrue();
+            assertThat(budget.begin(ONE, 4 * PIECE, PIECE, Pace.UNLIMITED, now)).isTrue();
         }
-        assertThat(budget.begin(ONE, 4 * PIECE, PIECE, true, now)).isFalse();
-        assertThat(budget.begin(TWO, 1, PIECE, true, now)).isTrue(); // one is always let through
-        assertThat(budget.begin(TWO, 1, PIECE, true, now)).isFalse();
+        assertThat(budget.begin(ONE, 4 * PIECE, PIECE, Pace.UNLIMITED, now)).isFalse();
+        assertThat(budget.begin(TWO, 1, PIECE, Pace.UNLIMITED, now))
+                .isTrue(); // one is always let through
+        assertThat(budget.begin(TWO, 1, PIECE, Pace.UNLIMITED, now)).isFalse();
         budget.end(ONE, PIECE);
-        assertThat(budget.begin(ONE, 4 * PIECE, PIECE, true, now)).isTrue();
+        assertThat(budget.begin(ONE, 4 * PIECE, PIECE, Pace.UNLIMITED, now)).isTrue();
         budget.end(ONE, 4L * PIECE);
         budget.end(TWO, PIECE);
         assertThat(budget.bytesInFlight()).isZero();
@@ -146,19 +165,19 @@ class CopyBudgetTest {
         PgId first = new PgId(1, 1);
         PgId second = new PgId(1, 2);
         run(2 * SECOND, 0, 0);
-        budget.setHasLearners(first, true, now);
-        assertThat(budget.mayStartCatchUp(second, now)).as("hosts are idle").isTrue();
+        budget.setHasLearners(first, true, 2, now);
+        assertThat(budget.mayStartCatchUp(second, 2, now)).as("hosts are idle").isTrue();
         run(10 * SECOND, 20, 2 * MILLI);
         run(3 * SECOND, 20, 10 * MILLI);
         assertThat(budget.yields()).isTrue();
-        budget.setHasLearners(first, true, now);
-        assertThat(budget.mayStartCatchUp(second, now)).isFalse();
-        assertThat(budget.mayStartCatchUp(first, now)).as("its second learner").isTrue();
-        budget.setHasLearners(first, false, now);
-        assertThat(budget.mayStartCatchUp(second, now)).isTrue();
-        budget.setHasLearners(first, true, now);
+        budget.setHasLearners(first, true, 2, now);
+        assertThat(budget.mayStartCatchUp(second, 2, now)).isFalse();
+        assertThat(budget.mayStartCatchUp(first, 2, now)).as("its second learner").isTrue();
+        budget.setHasLearners(first, false, 2, now);
+        assertThat(budget.mayStartCatchUp(second, 2, now)).isTrue();
+        budget.setHasLearners(first, true, 2, now);
         run(CopyBudget.EXCLUSIVE_NANOS, 20, 10 * MILLI);
-        assertThat(budget.mayStartCatchUp(second, now)).as("the first takes long").isTrue();
+        assertThat(budget.mayStartCatchUp(second, 2, now)).as("the first takes long").isTrue();
     }
 
     /** A few requests that each wait for one more seek are no reason to leave a disk unused. */
@@ -183,10 +202,10 @@ class CopyBudgetTest {
         run(3 * SECOND, 200, 10 * MILLI);
         assertThat(budget.bytesPerSecond()).isEqualTo(12 * FLOOR);
         for (int i = 0; i < 12; i++) {
-            assertThat(budget.mayStartCatchUp(new PgId(1, i), now)).isTrue();
-            budget.setHasLearners(new PgId(1, i), true, now);
+            assertThat(budget.mayStartCatchUp(new PgId(1, i), 2, now)).isTrue();
+            budget.setHasLearners(new PgId(1, i), true, 2, now);
         }
-        assertThat(budget.mayStartCatchUp(new PgId(1, 12), now)).isFalse();
+        assertThat(budget.mayStartCatchUp(new PgId(1, 12), 2, now)).isFalse();
     }
 
     /** An operator's other limits hold at once. */
