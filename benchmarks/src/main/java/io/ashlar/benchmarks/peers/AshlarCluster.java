@@ -42,8 +42,9 @@ final class AshlarCluster {
     private static final int NVME_PORT = 4420 + PORT_OFFSET;
     private static final int API_PORT = 7480 + PORT_OFFSET;
     private static final String HEAP_TAKEN = "ashlar_heap_taken_bytes_total ";
-    private static final String COPIED = "ashlar_groups_copied_bytes_total ";
-    private static final String LEARNERS = "ashlar_groups_learners_total ";
+    static final String WRITES = "ashlar_groups_writes_total ";
+    static final String COPIED = "ashlar_groups_copied_bytes_total ";
+    static final String LEARNERS = "ashlar_groups_learners_total ";
 
     /** The first start of a build may create the nodes' AOT cache. */
     private static final Duration START_LIMIT = Duration.ofMinutes(5);
@@ -238,16 +239,7 @@ final class AshlarCluster {
     Rebuild rebuildNode(String begins, String bytes, Runnable awaitEnd) {
         emptyLastNode();
         long copied = metric(bytes, nodes - 1);
-        long before = metric(begins, nodes - 1);
-        Process start = place.start("start-node", onLastNode("start-node"));
-        await(
-                "the rebuild begins",
-                () -> {
-                    if (!start.isAlive() && start.exitValue() != 0) {
-                        throw new BenchmarkException(place.said("start-node"));
-                    }
-                    return metric(begins, nodes - 1) > before;
-                });
+        startLastNodeUntil(begins);
         long begun = System.nanoTime();
         awaitEnd.run();
         Duration duration = Duration.ofNanos(System.nanoTime() - begun);
@@ -272,6 +264,20 @@ final class AshlarCluster {
                                 .valueStream()
                                 .flatMap(group -> group.path("members").valueStream())
                                 .noneMatch(member -> member.asInt() == nodes));
+    }
+
+    /** Starts the last node, and returns as soon as a counter of the others rises. */
+    void startLastNodeUntil(String begins) {
+        long before = metric(begins, nodes - 1);
+        Process start = place.start("start-node", onLastNode("start-node"));
+        await(
+                "the copying begins",
+                () -> {
+                    if (!start.isAlive() && start.exitValue() != 0) {
+                        throw new BenchmarkException(place.said("start-node"));
+                    }
+                    return metric(begins, nodes - 1) > before;
+                });
     }
 
     void startLastNode() {
@@ -360,7 +366,7 @@ final class AshlarCluster {
     }
 
     /** The sum of a counter over the first {@code count} nodes. */
-    private long metric(String name, int count) {
+    long metric(String name, int count) {
         long sum = 0;
         for (int node = 1; node <= count; node++) {
             String metrics = send(node, "GET", "/metrics", Map.of());

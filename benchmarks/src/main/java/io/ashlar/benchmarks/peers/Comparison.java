@@ -1,6 +1,7 @@
 package io.ashlar.benchmarks.peers;
 
 import io.ashlar.benchmarks.tools.BenchmarkException;
+import io.ashlar.benchmarks.tools.Publishable;
 import io.ashlar.benchmarks.tools.SystemCalls;
 import io.ashlar.benchmarks.tools.ThreadTimes;
 import io.ashlar.benchmarks.tools.Workplace;

@@ -1,6 +1,7 @@
 package io.ashlar.benchmarks.peers;
 
 import io.ashlar.benchmarks.tools.BenchmarkException;
+import io.ashlar.benchmarks.tools.Publishable;
 import io.ashlar.benchmarks.tools.Table;
 import java.io.IOException;
 import java.nio.file.Files;

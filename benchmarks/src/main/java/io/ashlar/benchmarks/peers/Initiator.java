@@ -68,8 +68,8 @@ final class Initiator {
     }
 
     /** Writes the whole volume sequentially with incompressible data. */
-    void fill(Lun lun) {
-        own(lun, new Load("fill", FILL_BYTES, 8), FILL_SECONDS_MAX);
+    Report fill(Lun lun) {
+        return own(lun, new Load("fill", FILL_BYTES, 8), FILL_SECONDS_MAX);
     }
 
     /** Ashlar puts a large read into the page cache at the latest when it is read four times. */

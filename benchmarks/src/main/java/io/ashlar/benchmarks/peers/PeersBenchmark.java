@@ -3,6 +3,7 @@ package io.ashlar.benchmarks.peers;
 import io.ashlar.benchmarks.peers.Comparison.Subject;
 import io.ashlar.benchmarks.tools.BenchmarkException;
 import io.ashlar.benchmarks.tools.Programs;
+import io.ashlar.benchmarks.tools.Publishable;
 import io.ashlar.benchmarks.tools.SourceTree;
 import io.ashlar.benchmarks.tools.Workplace;
 import java.nio.file.Path;

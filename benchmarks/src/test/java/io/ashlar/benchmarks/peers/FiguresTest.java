@@ -3,6 +3,7 @@ package io.ashlar.benchmarks.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.benchmarks.tools.Publishable;
 import io.ashlar.benchmarks.tools.ThreadTimes;
 import java.io.IOException;
 import java.nio.file.Files;

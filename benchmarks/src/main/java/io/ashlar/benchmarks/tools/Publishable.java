@@ -1,16 +1,13 @@
-package io.ashlar.benchmarks.peers;
-
-import io.ashlar.benchmarks.tools.BenchmarkException;
-import io.ashlar.benchmarks.tools.SourceTree;
+package io.ashlar.benchmarks.tools;
 
 /** Decides from a result's description whether it may be published. */
-final class Publishable {
-    static final String NOT_STEADY = "not steady";
-    static final String DEV_SETTINGS = "without TLS and ZGC";
+public final class Publishable {
+    public static final String NOT_STEADY = "not steady";
+    public static final String DEV_SETTINGS = "without TLS and ZGC";
 
     private Publishable() {}
 
-    static boolean is(String description) {
+    public static boolean is(String description) {
         return SourceTree.isPublishable(description)
                 && !description.contains(NOT_STEADY)
                 && !description.contains(DEV_SETTINGS);
@@ -19,7 +16,7 @@ final class Publishable {
     /**
      * @throws BenchmarkException with the remedy, if it may not
      */
-    static void check(String description) {
+    public static void check(String description) {
         SourceTree.checkPublishable(description);
         if (description.contains(NOT_STEADY)) {
             throw new BenchmarkException(
