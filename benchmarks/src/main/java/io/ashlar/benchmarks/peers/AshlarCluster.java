@@ -310,6 +310,10 @@ final class AshlarCluster {
         request("POST", "/v1/pools", Map.of("name", name, "placementGroups", groups));
     }
 
+    int groupsOf(String pool) {
+        return get("/v1/pools/" + pool).path("placementGroups").asInt();
+    }
+
     /** The size of the first node's largest state export. */
     long stateBytes() {
         try (Stream<Path> files = Files.list(directory.resolve("node1/data/control-state"))) {

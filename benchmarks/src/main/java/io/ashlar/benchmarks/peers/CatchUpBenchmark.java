@@ -30,10 +30,11 @@ final class CatchUpBenchmark implements Runnable {
     private static final int HOT_MEBIBYTES = 1024;
     private static final String POOL = "data";
 
-    /** Few, so that a short outage overflows their logs of 2,048 entries twice. */
-    private static final int GROUPS = 8;
+    /** The fewest that are not split, so that a short outage overflows their logs. */
+    private static final int GROUPS = 32;
 
-    private static final int OUTAGE_WRITES = 2 * 2_048 * GROUPS;
+    /** A log has 2,048 entries. */
+    private static final int OUTAGE_WRITES_PER_GROUP = 2_560;
 
     /** A restarted node would otherwise wait for two minutes before its catch-up. */
     private static final String CONFIGURATION = AshlarCluster.TLS + "\nwarmUpSeconds: 0";
@@ -117,7 +118,8 @@ final class CatchUpBenchmark implements Runnable {
         cluster.stopLastNode();
         Lun lun = cluster.volume("hot").lun();
         long writes = cluster.metric(AshlarCluster.WRITES, NODES - 1);
-        while (cluster.metric(AshlarCluster.WRITES, NODES - 1) - writes < OUTAGE_WRITES) {
+        long outageWrites = (long) OUTAGE_WRITES_PER_GROUP * cluster.groupsOf(POOL);
+        while (cluster.metric(AshlarCluster.WRITES, NODES - 1) - writes < outageWrites) {
             initiator.run(lun, Row.WRITE_4K_32.load(), 1);
         }
         cluster.evictPageCache();

@@ -31,6 +31,12 @@ final class CatchUpPowerCutIT {
     private static final long DISK_BYTES = 12L << 30;
     private static final int MIB = 1 << 20;
     private static final int VOLUME_BYTES = 256 * MIB;
+    private static final int CHUNK_BYTES = 4 * MIB;
+
+    /** Only every 64th chunk is used, so that all are in one group however the pool is split. */
+    private static final int SPREAD = 64;
+
+    /** All its volumes start in the same group, since it begins with one. */
     private static final String POOL = "one-group";
 
     /** 4,096 writes, twice as many as the log holds, which change a quarter of every chunk. */
@@ -72,7 +78,9 @@ final class CatchUpPowerCutIT {
                         "/v1/pools",
                         "{\"name\": \"%s\", \"placementGroups\": 1}".formatted(POOL));
         VolumeInUse busy = new VolumeInUse(cluster, "busy", random.nextLong(), "--pool", POOL);
-        int lun = cluster.volume("missed", Integer.toString(VOLUME_BYTES), "--pool", POOL);
+        int lun =
+                cluster.volume(
+                        "missed", Long.toString((long) VOLUME_BYTES * SPREAD), "--pool", POOL);
         write(cluster, lun, MIB, MIB);
         cluster.stopNode(3);
         write(cluster, lun, STRIDE_BYTES, WRITE_BYTES);
@@ -128,7 +136,9 @@ final class CatchUpPowerCutIT {
             for (int position = 0; position < VOLUME_BYTES; position += stride) {
                 byte[] data = new byte[length];
                 random.nextBytes(data);
-                host.write(position / host.blockBytes(), data);
+                long chunk = position / CHUNK_BYTES * (long) SPREAD;
+                host.write(
+                        (chunk * CHUNK_BYTES + position % CHUNK_BYTES) / host.blockBytes(), data);
             }
         }
     }
