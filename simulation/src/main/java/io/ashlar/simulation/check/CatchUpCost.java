@@ -172,7 +172,7 @@ public final class CatchUpCost {
                 && !mayHaveLostEntries()) {
             unneeded.put(
                     new AttemptId(from, start.pg(), start.primaryEpoch(), start.learnId()),
-                    "%s compares %s with %s, which left at entry %d: %s"
+                    "%s compares %s with %s, which left at entry %s: %s"
                             .formatted(from, start.pg(), to, committed, message.progress()));
         }
     }
@@ -196,7 +196,7 @@ public final class CatchUpCost {
                             || hasChanged(block, attempt.committed))) {
                 throw new Violation(
                         "cost",
-                        "%s reads %s, unchanged since entry %d"
+                        "%s reads %s, unchanged since entry %s"
                                 .formatted(id, block, attempt.committed));
             }
         }
