@@ -796,6 +796,12 @@ public final class PlacementGroup {
                     withPrimary(active -> active.readLeases().onBorrow(from, borrow));
             case GroupMessage.Returned returned ->
                     withPrimary(active -> active.readLeases().onReturned(from, returned));
+            case ScrubMessage other -> onScrubMessage(from, other);
+        }
+    }
+
+    private void onScrubMessage(ProcessId from, ScrubMessage message) {
+        switch (message) {
             case ScrubMessage.ListChunks request -> follower.onListChunks(from, request);
             case ScrubMessage.Inspect request -> follower.onInspect(from, request, request.range());
             case ScrubMessage.InspectHashes request ->
