@@ -92,6 +92,7 @@ public final class Mutants {
         tests.put(PgRules.Rule.LIST_STORED, "QueuedWritesTest");
         tests.put(PgRules.Rule.RECORD_ADJOINS_LOG, "ChangeRecordTest");
         tests.put(PgRules.Rule.RECORD_REACHES, "CatchUpRulesTest");
+        tests.put(PgRules.Rule.RECORD_BRIDGES_LOGS, "CatchUpRulesTest");
         tests.put(PgRules.Rule.ERASE_HELD, "CatchUpRulesTest");
         tests.put(PgRules.Rule.RECONCILE_WHOLE, "CatchUpRulesTest");
 
@@ -298,11 +299,6 @@ public final class Mutants {
                     Mutant.of(
                             PgRules.Rule.RECORD_TO_LEARNERS,
                             "a learner does not get the change record for another absent replica",
-                            Scenario.LONG_ABSENCES,
-                            400),
-                    Mutant.of(
-                            PgRules.Rule.RECORD_BRIDGES_LOGS,
-                            "a learner replaces its log without recording its entries",
                             Scenario.LONG_ABSENCES,
                             400),
                     Mutant.of(

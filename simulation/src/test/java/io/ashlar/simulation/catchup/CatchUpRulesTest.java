@@ -56,6 +56,27 @@ final class CatchUpRulesTest {
         assertThat(rig.endsWithEqualReplicas()).isEqualTo(isKept);
     }
 
+    /** The first writes that the third node misses are only in the second's log when it leaves. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLearnerRecordsTheEntriesOfTheLogThatItReplaces(boolean isKept) {
+        Options options = CalmOptions.of(SEED, new Options.Cluster(5, 1, 3, 1, 1));
+        var rig = new CatchUpRig(SEED, options, SETTINGS, rules(Rule.RECORD_BRIDGES_LOGS, isKept));
+        VolumeId volume = rig.fill("pool", CHUNKS);
+        rig.stop(THIRD);
+        rig.scatter(volume, CHUNKS, 20);
+        rig.stop(SECOND_NODE);
+        rig.scatter(volume, CHUNKS, 250);
+        rig.cluster.restart(SECOND_NODE);
+        rig.until(() -> rig.groups().iterator().next().members().containsKey(SECOND_NODE));
+        rig.stop(FIRST);
+        rig.cluster.restart(THIRD);
+        rig.until(() -> rig.groups().iterator().next().members().containsKey(THIRD));
+        rig.cluster.restart(FIRST);
+
+        assertThat(rig.endsWithEqualReplicas()).isEqualTo(isKept);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anEraseUndoesNoWrite(boolean isKept) {
