@@ -49,9 +49,13 @@ record AvailabilityChecks(ClusterSurvey survey, Raised raised) {
         if (quorum.spare() > 0 || survey.nodes().size() < Votes.WANTED) {
             return;
         }
+        boolean hasMajority = quorum.spare() == 0;
         String message =
-                "the Raft majority has no spare: %s of %s voters are known to work"
-                        .formatted(quorum.working().size(), quorum.voters().size());
+                "the Raft majority %s: %s of %s voters are known to work"
+                        .formatted(
+                                hasMajority ? "has no spare" : "may be lost",
+                                quorum.working().size(),
+                                quorum.voters().size());
         if (quorum.missing().isEmpty()) {
             raised.add(
                     HealthCode.QUORUM_AT_RISK,
@@ -65,8 +69,10 @@ record AvailabilityChecks(ClusterSurvey survey, Raised raised) {
                     HealthCode.QUORUM_AT_RISK,
                     Subjects.node(node),
                     message + ", and node " + node + " is not",
-                    "keep the other voters running; bring this node back, or move its vote with 'ashlar node"
-                            + " rebuild %s'".formatted(node));
+                    hasMajority
+                            ? "keep the other voters running; bring this node back, or move its vote with 'ashlar node rebuild %s'"
+                                    .formatted(node)
+                            : HealthCode.NO_QUORUM_REMEDY);
         }
     }
 

@@ -192,6 +192,19 @@ class HealthCodesTest extends ApiFixture {
                 .matches(condition -> condition.mutedUntil() != null);
     }
 
+    /** The state in the seconds before the last voter notices that it has no leader. */
+    @Test
+    void aLostMajorityIsNotReportedAsAMissingSpare() {
+        down.add(2);
+        down.add(3);
+        assertThat(find(report(), HealthCode.QUORUM_AT_RISK))
+                .hasSize(2)
+                .allSatisfy(condition -> {
+                    assertThat(condition.message()).contains("majority may be lost: 1 of 3");
+                    assertThat(condition.remedy()).isEqualTo(HealthCode.NO_QUORUM_REMEDY);
+                });
+    }
+
     @Test
     void groupsStayAvailableWhileOnlyTheApiOfANodeIsUnreachable() {
         down.add(2);
