@@ -331,7 +331,7 @@ public final class HostCommand {
     void unfence(
             @Mixin Connection connection,
             @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
-        connection.print(Api.unfenceHost(host), "host " + host + " is not fenced\n");
+        connection.print(Api.unfenceHost(host), "host " + host + " is unfenced\n");
     }
 
     @Command(name = "delete", description = "Delete a host that has no mappings, and its secrets.")

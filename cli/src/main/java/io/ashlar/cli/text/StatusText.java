@@ -267,7 +267,8 @@ public final class StatusText {
         if (!node.adminState().equals("DRAINING")) {
             text.format("to go", "%s groups", node.leaving() > 0 ? node.leaving() : null);
         } else if (isEmpty && node.voter()) {
-            text.add("to go", "its Raft vote; keep it running until the vote has moved");
+            String advice = node.up() ? "keep it running" : "wait";
+            text.add("to go", "its Raft vote; " + advice + " until the vote has moved");
         } else if (isEmpty) {
             text.add("to go", "nothing: it is empty, and can be stopped and removed");
         } else {

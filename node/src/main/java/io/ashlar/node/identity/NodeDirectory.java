@@ -102,8 +102,8 @@ public final class NodeDirectory implements AutoCloseable {
                 closeQuietly(channel);
                 throw OperatorException.start(
                         directory
-                                + " is in use by another process; stop that node first, or give"
-                                + " this one its own metadataDirectory");
+                                + " is in use by another process; if this node is running, stop it"
+                                + " first. Two nodes cannot share a metadataDirectory");
             }
             return channel;
         } catch (IOException e) {
