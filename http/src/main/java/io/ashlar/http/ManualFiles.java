@@ -1,5 +1,6 @@
 package io.ashlar.http;
 
+import io.ashlar.common.Reason;
 import java.io.IOException;
 import java.net.JarURLConnection;
 import java.net.URISyntaxException;
@@ -14,6 +15,7 @@ import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The manual, from the archive that {@code bin/manual} builds. It is public, so it needs no token.
@@ -51,6 +53,10 @@ final class ManualFiles implements AutoCloseable {
     private static final String NOT_BUILT =
             "This build has no manual. Run <code>bin/manual</code> in the source tree, and reload"
                     + " this page. The same text is in the directory <code>docs</code>.";
+    private static final String UNREADABLE =
+            "The manual's archive is damaged. Install the package again, or run"
+                    + " <code>bin/manual</code> in a source tree. The package has the same text in"
+                    + " <code>/usr/share/doc/ashlar</code>.";
     private static final String NOT_FOUND =
             "The <a href=\"" + ROOT + "\">manual</a> has no such page.";
 
@@ -59,7 +65,7 @@ final class ManualFiles implements AutoCloseable {
 
     ManualFiles(Path file) {
         this.file = file;
-        this.archive = open(file);
+        this.archive = open(file, Level.WARN);
     }
 
     /** In a package and in the source tree, the archive is beside the directory of the JARs. */
@@ -74,11 +80,11 @@ final class ManualFiles implements AutoCloseable {
         }
     }
 
-    private static @Nullable ZipFile open(Path file) {
+    private static @Nullable ZipFile open(Path file, Level failure) {
         try {
             return Files.exists(file) ? new ZipFile(file.toFile()) : null;
         } catch (IOException e) {
-            LOG.debug("the manual in {} cannot be read", file, e); // any client can cause this line
+            LOG.atLevel(failure).log("the manual in {} cannot be read: {}", file, Reason.of(e));
             return null;
         }
     }
@@ -98,7 +104,7 @@ final class ManualFiles implements AutoCloseable {
         }
         ZipFile opened = archive();
         if (opened == null) {
-            return notice(NOT_BUILT);
+            return notice(Files.exists(file) ? UNREADABLE : NOT_BUILT);
         }
         String name = path.substring(ROOT.length()) + (path.endsWith("/") ? "index.html" : "");
         ZipEntry entry = opened.getEntry(name);
@@ -117,7 +123,7 @@ final class ManualFiles implements AutoCloseable {
     /** In the source tree, the manual may be built after the node's start. */
     private synchronized @Nullable ZipFile archive() {
         if (archive == null) {
-            archive = open(file);
+            archive = open(file, Level.DEBUG); // any client can cause this
         }
         return archive;
     }

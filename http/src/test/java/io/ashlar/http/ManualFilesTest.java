@@ -153,7 +153,7 @@ class ManualFilesTest {
         start();
         assertThat(send(to("/manual/")).body()).contains("bin/manual");
         Files.writeString(directory.resolve("manual.zip"), "damaged");
-        assertThat(send(to("/manual/disks.html")).body()).contains("bin/manual");
+        assertThat(send(to("/manual/disks.html")).body()).contains("bin/manual", "is damaged");
 
         install(Map.of("index.html", "home"));
 
