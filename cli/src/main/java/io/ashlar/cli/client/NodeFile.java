@@ -200,14 +200,15 @@ public final class NodeFile {
                 : Optional.empty();
     }
 
+    public Optional<Path> keyFile() {
+        JsonNode name = root.path("keyFile");
+        return name.isString() ? Optional.of(path(name, "keyFile")) : Optional.empty();
+    }
+
     /** Whether its {@code keyFile} is this existing file. */
     public boolean hasKeyFile(Path keyFile) throws IOException {
-        JsonNode name = root.path("keyFile");
-        if (!name.isString()) {
-            return false;
-        }
-        Path own = path(name, "keyFile");
-        return Files.exists(own) && Files.isSameFile(own, keyFile);
+        Optional<Path> own = keyFile().filter(Files::exists);
+        return own.isPresent() && Files.isSameFile(own.get(), keyFile);
     }
 
     /** The addresses that are configured for a port; the node's defaults are added. */
@@ -241,6 +242,11 @@ public final class NodeFile {
     /** Empty if they are malformed. */
     public List<Path> indexDirectories() {
         return paths("indexDirectories").stream().distinct().toList();
+    }
+
+    /** The data and index directories. */
+    public List<Path> storage() {
+        return Stream.concat(dataDirectories().stream(), indexDirectories().stream()).toList();
     }
 
     /** A size under {@code limits}. */

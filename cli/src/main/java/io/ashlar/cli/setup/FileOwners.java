@@ -1,6 +1,7 @@
 package io.ashlar.cli.setup;
 
 import io.ashlar.cli.client.NodeFile;
+import io.ashlar.security.TlsDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -19,11 +20,18 @@ import java.util.stream.Stream;
 public final class FileOwners {
     private FileOwners() {}
 
-    /** Creates the directory if it was lost. */
-    static void ensureMetadataDirectory(Path configuration, Path metadata) throws IOException {
+    /**
+     * Restores what a configured node loses with its system disk: the metadata directory, and for
+     * the service, the unit's mount dependencies and the ownership of keys that root has put back.
+     */
+    static void restoreInstallation(Path configuration, NodeFile node) throws IOException {
+        Path metadata = node.metadataDirectory();
         Files.createDirectories(metadata);
         if (NodeSetup.isService(configuration)) {
             Files.setOwner(metadata, NodeSetup.serviceUser());
+            giveToNode(metadata, node.keyFile().stream().toList());
+            giveToNode(metadata, node.tlsDirectory().map(TlsDirectory::files).orElse(List.of()));
+            MountDependencies.installIfMissing(metadata, node.storage());
         }
     }
 

@@ -1,6 +1,9 @@
 package io.ashlar.cli.setup;
 
+import io.ashlar.common.files.DurableFile;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
@@ -15,7 +18,21 @@ import tools.jackson.databind.node.StringNode;
  * mount unit of each path and of its parents is named instead.
  */
 final class MountDependencies {
+    private static final Path FILE = Path.of("/etc/systemd/system/ashlar.service.d/mounts.conf");
+
     private MountDependencies() {}
+
+    static void install(Path metadata, List<Path> disks) throws IOException {
+        Files.createDirectories(FILE.resolveSibling(""));
+        DurableFile.write(
+                FILE, dropIn(metadata, disks).getBytes(StandardCharsets.UTF_8), DurableFile.PUBLIC);
+    }
+
+    static void installIfMissing(Path metadata, List<Path> disks) throws IOException {
+        if (!Files.exists(FILE)) {
+            install(metadata.normalize(), disks.stream().map(Path::normalize).toList());
+        }
+    }
 
     /** The paths must be absolute and normalized. */
     static String dropIn(Path metadata, List<Path> disks) {

@@ -37,7 +37,6 @@ final class NodeSetup {
     private static final String KEY_FILE = "cluster.keys";
     private static final String SERVICE_USER = "ashlar";
     private static final Path UNIT = Path.of("/lib/systemd/system/ashlar.service");
-    private static final Path MOUNTS = Path.of("/etc/systemd/system/ashlar.service.d/mounts.conf");
 
     /** More than the check itself waits for a disk. */
     private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(2);
@@ -346,10 +345,6 @@ final class NodeSetup {
             Files.setOwner(directory, user);
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-x---"));
         }
-        Files.createDirectories(MOUNTS.resolveSibling(""));
-        DurableFile.write(
-                MOUNTS,
-                MountDependencies.dropIn(metadata, storage()).getBytes(StandardCharsets.UTF_8),
-                DurableFile.PUBLIC);
+        MountDependencies.install(metadata, storage());
     }
 }

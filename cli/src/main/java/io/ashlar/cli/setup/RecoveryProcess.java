@@ -31,7 +31,7 @@ final class RecoveryProcess {
      */
     void run(List<String> arguments, boolean isShown) {
         try {
-            FileOwners.ensureMetadataDirectory(configuration, node.metadataDirectory());
+            FileOwners.restoreInstallation(configuration, node);
             // RocksDB's native library is unpacked there.
             Path parent =
                     NativeLibraries.replacement(List.of())
@@ -41,8 +41,7 @@ final class RecoveryProcess {
                 run(arguments, isShown, temporary);
             } finally {
                 FileTree.delete(temporary);
-                FileOwners.followMetadataDirectory(
-                        node.metadataDirectory(), node.dataDirectories());
+                FileOwners.followMetadataDirectory(node.metadataDirectory(), node.storage());
             }
         } catch (IOException e) {
             throw CliException.failed(

@@ -91,9 +91,9 @@ public final class RejoinCommand implements Runnable {
                         node.node());
                 return;
             }
-            FileOwners.ensureMetadataDirectory(configuration, metadata);
+            FileOwners.restoreInstallation(configuration, node);
             mark(metadata, marker);
-            FileOwners.followMetadataDirectory(metadata, node.dataDirectories());
+            FileOwners.followMetadataDirectory(metadata, node.storage());
         } catch (IOException e) {
             throw CliException.failed(
                     "%s cannot be written (%s); run this as root"

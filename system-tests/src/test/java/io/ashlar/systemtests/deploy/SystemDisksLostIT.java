@@ -1,0 +1,103 @@
+package io.ashlar.systemtests.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.systemtests.packages.Packages;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * "Every system disk is lost" of docs/recovery.md as printed, where the commands run as root and
+ * the nodes as the package's service.
+ */
+@Tag("deploy")
+@Tag("needs.root")
+final class SystemDisksLostIT {
+    private static final Pattern COMMAND = Pattern.compile(" {4,}(\\S.*?) +# on nodes? ([0-9, ]+)");
+
+    /** Leaves a fresh installation, with another id for the user, and root's copy of the keys. */
+    private static final String REINSTALL =
+            """
+            set -e
+            systemctl disable --now ashlar
+            cp /etc/ashlar/cluster.keys /root
+            find /etc/ashlar /var/lib/ashlar -mindepth 1 -delete
+            rm /etc/systemd/system/ashlar.service.d/mounts.conf
+            systemctl daemon-reload
+            usermod --uid 777 ashlar
+            install -m 600 /root/cluster.keys /etc/ashlar
+            """;
+
+    private InstalledCluster cluster;
+    private String token = "";
+
+    @Test
+    void theServiceRunsAgainAndReadsEncryptedData() throws Exception {
+        try (Servers servers = new Servers()) {
+            cluster = new InstalledCluster(servers, 1, 1, 1);
+            String checksum =
+                    cluster.ssh(
+                            1,
+                            """
+                            set -e
+                            head -c 8M /dev/urandom > /root/db.img
+                            ashlar volume import /root/db.img db --encrypted >&2
+                            ashlar snapshot create db before >&2
+                            sha256sum < /root/db.img
+                            """);
+            for (int node = 1; node <= 3; node++) {
+                cluster.ssh(node, REINSTALL);
+            }
+
+            followProcedure();
+
+            cluster.awaitHealthy();
+            for (int node = 1; node <= 3; node++) {
+                assertThat(cluster.ssh(node, ProtectedUpgrade.checksum("db@before")))
+                        .isEqualTo(checksum);
+                cluster.ssh(node, "systemctl is-enabled ashlar");
+                assertThat(cluster.ssh(node, "systemctl show -P After ashlar"))
+                        .contains("srv-ashlar-disk1.mount");
+            }
+        }
+    }
+
+    private void followProcedure() throws Exception {
+        List<Matcher> commands =
+                Files.readAllLines(Packages.HOME.resolve("docs/recovery.md")).stream()
+                        .dropWhile(line -> !line.equals("## Every system disk is lost"))
+                        .skip(1)
+                        .takeWhile(line -> !line.startsWith("#"))
+                        .map(COMMAND::matcher)
+                        .filter(Matcher::matches)
+                        .toList();
+        for (Matcher command : commands) {
+            for (String node : command.group(2).split(", ", -1)) {
+                run(Integer.parseInt(node), command.group(1));
+            }
+        }
+    }
+
+    private void run(int node, String command) throws Exception {
+        if (command.startsWith("scp ")) { // the servers have no SSH keys for each other
+            for (int source = 2; source <= 3; source++) {
+                String survey = "node" + source + ".survey";
+                Files.copy(home(source).resolve(survey), home(node).resolve(survey));
+            }
+        } else if (command.equals("ashlar node token")) {
+            token = cluster.ssh(node, command).strip();
+        } else {
+            String confirmation = command.startsWith("ashlar recovery start") ? " --yes" : "";
+            cluster.ssh(node, command.replace("TOKEN", token) + confirmation);
+        }
+    }
+
+    private Path home(int node) {
+        return cluster.node(node).root().resolve("root");
+    }
+}
