@@ -157,7 +157,9 @@ tests:
           - exp_labels: {job: ashlar-rack2, severity: critical}
             exp_annotations:
               summary: 'ashlar-rack2: Prometheus cannot scrape any node'
-              description: Check the nodes, the network, and whether the token of Prometheus has expired.
+              description: >-
+                Check the nodes, the network, and whether the token of Prometheus has expired.
+                Each server has the manual in /usr/share/doc/ashlar.
 
   - name: only a device that is both well filled and growing is filling up
     interval: 1m

@@ -62,7 +62,9 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.job }}: Prometheus cannot scrape any node'
-          description: Check the nodes, the network, and whether the token of Prometheus has expired.
+          description: >-
+            Check the nodes, the network, and whether the token of Prometheus has expired.
+            Each server has the manual in /usr/share/doc/ashlar.
 
   - name: ashlar-trends
     rules:

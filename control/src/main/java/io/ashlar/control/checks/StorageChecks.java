@@ -90,7 +90,7 @@ record StorageChecks(ClusterSurvey survey, Raised raised) {
     private static String remedyOfFailure(ClusterSurvey survey, int node, Schemas.Device device) {
         Optional<String> loss = LastCopies.on(survey, new NodeId(node), new DeviceId(device.id()));
         if (loss.isPresent()) {
-            return "do not replace or erase it: it %s; bring back this or the other disks and nodes, or see docs/recovery.md"
+            return "do not replace or erase it: it %s; bring back this or the other disks and nodes, or see 'A failed disk has the last copy' in docs/recovery.md"
                     .formatted(loss.get());
         }
         String replace =

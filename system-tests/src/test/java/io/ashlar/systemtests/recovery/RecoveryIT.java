@@ -3,6 +3,7 @@ package io.ashlar.systemtests.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.systemtests.cluster.FailingDisk;
 import io.ashlar.systemtests.cluster.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +28,7 @@ final class RecoveryIT {
     static final String LOST_MAJORITY = "A majority of the voters is lost";
     private static final String SEVERAL_NODES = "Several nodes have their disks";
     private static final String SYSTEM_DISKS = "Every system disk is lost";
+    private static final String LAST_COPY = "A failed disk has the last copy";
     private static final String NO_BACKUP = "The disks have no state export";
     private static final String NO_REPLICA = "No replica is up to date";
     private static final String HELD = "Volumes are held";
@@ -65,6 +67,7 @@ final class RecoveryIT {
                         LOST_MAJORITY,
                         SEVERAL_NODES,
                         SYSTEM_DISKS,
+                        LAST_COPY,
                         NO_BACKUP,
                         NO_REPLICA,
                         HELD,
@@ -281,6 +284,63 @@ final class RecoveryIT {
         assertThat(site.run(1, "ashlar recovery start --yes").errors()).contains("running: node 3");
         site.follow(SEVERAL_NODES);
         site.awaitHealthy();
+        site.verify("db", db);
+    }
+
+    @Test
+    @Tag("needs.gcc")
+    @Tag("needs.libc6-dev")
+    void aFailedDiskWithTheLastCopyIsUsedAgain() throws Exception {
+        var disk = new FailingDisk(Path.of(System.getProperty("ashlar.home")), ROOT, "io-errors");
+        site.machines.addEnvironment(disk.environment());
+        site.found(false);
+        byte[] db = site.create("db", 32);
+        site.write("db", db);
+        site.kill(2, 3);
+        site.erase(2, "disk");
+        site.erase(3, "disk");
+        disk.fail(site.machines.file(1, "disk").toString());
+        site.start(2, 3);
+        site.run(1, "ashlar volume create more --size 8MiB").orThrow();
+        Waiting.until(
+                "the disk has failed",
+                Duration.ofMinutes(2),
+                () -> Files.exists(site.machines.file(1, "metadata/failed-devices")));
+        site.kill(1);
+        disk.repair();
+        site.start(1);
+        Waiting.until(
+                "health names the procedure",
+                Duration.ofMinutes(2),
+                () -> site.get("/v1/health").toString().contains(LAST_COPY));
+        site.kill(1);
+
+        site.follow(LAST_COPY);
+
+        site.run(2, "ashlar device replace 2 $PWD/disk --yes").orThrow();
+        site.run(3, "ashlar device replace 3 $PWD/disk --yes").orThrow();
+        site.awaitHealthy();
+        site.kill(1);
+        site.verify("db", db);
+    }
+
+    /** A drain is impossible there; see "Swap a node's only disk" in docs/disks.md. */
+    @Test
+    void theOnlyDiskOfANodeIsSwapped() throws Exception {
+        site.found(false);
+        byte[] db = site.create("db", 32);
+        site.write("db", db);
+        site.run(1, "ashlar node ok-to-stop 2").orThrow();
+        site.kill(2);
+        site.erase(2, "disk");
+        site.start(2);
+        site.awaitCondition("DEVICE_FAILED");
+
+        site.run(2, "ashlar device replace 2 $PWD/disk --dry-run").orThrow();
+        site.run(2, "ashlar device replace 2 $PWD/disk --yes").orThrow();
+
+        site.awaitHealthy();
+        site.kill(1);
         site.verify("db", db);
     }
 

@@ -301,6 +301,7 @@ final class Site {
                         .replaceAll("192\\.0\\.2\\.(\\d):", "../machine$1/")
                         .replace("192.0.2.", NETWORK)
                         .replace("/etc/ashlar", "etc")
+                        .replace("/var/lib/ashlar", "metadata")
                         .replace("/srv/ashlar/disk1", "disk")
                         .replace("/srv/ashlar/index", machines.file(node, "index").toString())
                         .replace("TOKEN", token);

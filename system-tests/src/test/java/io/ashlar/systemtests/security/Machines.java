@@ -36,6 +36,7 @@ public final class Machines {
     private final Path root;
     private final String network;
     private final Map<Integer, Process> running = new TreeMap<>();
+    private final Map<String, String> addedEnvironment = new TreeMap<>();
 
     public Machines(Path root, String network) {
         this.root = root;
@@ -67,7 +68,15 @@ public final class Machines {
     }
 
     private Map<String, String> environment() {
-        return Map.of("ASHLAR_NO_BUILD", "1", "XDG_CONFIG_HOME", root.resolve("user").toString());
+        Map<String, String> environment = new TreeMap<>(addedEnvironment);
+        environment.put("ASHLAR_NO_BUILD", "1");
+        environment.put("XDG_CONFIG_HOME", root.resolve("user").toString());
+        return environment;
+    }
+
+    /** For the processes that start from now on. */
+    public void addEnvironment(Map<String, String> variables) {
+        addedEnvironment.putAll(variables);
     }
 
     /** As a user on another machine. */

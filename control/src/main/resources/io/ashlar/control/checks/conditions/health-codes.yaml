@@ -95,9 +95,9 @@ DEVICE_FAILED:
   cause: A device had an I/O error and was taken out, or its disk was not mounted when the node started.
   effect: Its replicas are rebuilt on other devices, if there are any.
   remedy: >-
-    If the disk is only unmounted, mount it and restart the node. Otherwise [replace
-    it](disks.md#replace-a-failed-disk). **Do not erase it or use `--force`** while the condition says that it may have
-    the last copy.
+    If the disk is only unmounted, mount it and [restart the node](operations.md#stop-or-restart-a-node). Otherwise
+    [replace it](disks.md#replace-a-failed-disk). **Do not erase it or use `--force`** while the condition says that it
+    may have the [last copy](recovery.md#a-failed-disk-has-the-last-copy).
   confirm: >-
     `ashlar node show NODE` lists each device as `ok`, and `ashlar status` shows 0 degraded groups.
 
@@ -146,7 +146,7 @@ DISK_FAILING:
   effect: When it fails, its data has fewer replicas until they are rebuilt.
   remedy: >-
     Run `ashlar device drain NODE DEVICE`, and [replace the disk](disks.md#take-out-a-disk-that-works) once `ashlar node
-    show NODE` says `drained`.
+    show NODE` says `drained`. A node's [only disk](disks.md#swap-a-nodes-only-disk) is swapped without a drain.
   confirm: >-
     `ashlar node show NODE` lists the new disk's serial number.
 
@@ -435,7 +435,7 @@ NODE_DOWN:
   remedy: >-
     Run `systemctl start ashlar` on it; see [A node does not start](troubleshooting.md#a-node-does-not-start). If it
     answers heartbeats, check the firewall for its API port. If it is lost,
-    [reinstall](recovery.md#a-server-was-reinstalled) or [replace](operations.md#remove-or-replace-a-node) it.
+    [reinstall or remove it](operations.md#a-node-is-down).
   confirm: >-
     `ashlar status` shows the node up, and after its catch-up 0 degraded groups.
 
@@ -475,7 +475,7 @@ NODE_STALLED:
   effect: Other nodes take over its volumes and placement groups.
   remedy: >-
     Check the disk of its metadata directory, and that the others reach its Raft port. Its log has a thread dump. If it
-    lasts, save `ashlar support-bundle`, and restart the node.
+    lasts, save `ashlar support-bundle`, and [restart the node](operations.md#stop-or-restart-a-node).
   confirm: >-
     `ashlar status` shows the node with primaries again.
 
@@ -519,13 +519,16 @@ NVME_IDS_EXHAUSTED:
   cause: A node is configured for NVMe, and 63 others hold all controller ids.
   effect: Hosts cannot connect to this node by NVMe/TCP.
   remedy: >-
-    Remove the NVMe addresses from its [configuration](install.md#configuration) and restart it, or remove another node.
+    Remove the NVMe addresses from its [configuration](install.md#configuration) and
+    [restart it](operations.md#stop-or-restart-a-node), or remove another node.
   confirm: The condition ends when the node has controller ids, or no NVMe address.
 
 OPEN_FILES_LOW:
   cause: The node's limit on [open files](install.md#open-files) is too low for the full number of connections.
   effect: The node accepts fewer connections than it could.
-  remedy: Set `LimitNOFILE=65536` in the systemd unit, or `ulimit -n 65536`, and restart the node.
+  remedy: >-
+    Set `LimitNOFILE=65536` in the systemd unit, or `ulimit -n 65536`, and
+    [restart the node](operations.md#stop-or-restart-a-node).
   confirm: The node starts without a warning about open files in its log.
 
 PROJECT_LOCKS_UNLIMITED:
@@ -570,7 +573,7 @@ REPLICAS_INCONSISTENT:
   effect: A disk lost or misplaced a write; reads may have been wrong.
   remedy: >-
     Save the logs with `ashlar support-bundle`, and [replace the disk](disks.md#take-out-a-disk-that-works) that
-    differed. Restart the node that the condition names, to clear its count.
+    differed. [Restart the node](operations.md#stop-or-restart-a-node) that the condition names, to clear its count.
   confirm: It does not return after `ashlar scrub start --deep`.
 
 RESTORE_STALLED:
