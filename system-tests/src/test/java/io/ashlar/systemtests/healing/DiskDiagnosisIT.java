@@ -135,12 +135,7 @@ final class DiskDiagnosisIT {
         String table = cluster.ashlar(1, "top", "--slowest", "--since", "10min").orThrow().output();
         System.out.println(table);
         assertThat(table)
-                .contains(
-                        "write 4 KiB",
-                        "node 2, device "
-                                + slow.path("id").asString()
-                                + " in "
-                                + slow.path("directory").asString());
+                .contains("write 4 KiB", "node 2, device " + slow.path("directory").asString());
 
         String otlp =
                 cluster.ashlar(1, "top", "--slowest", "--since", "10min", "--otlp")
