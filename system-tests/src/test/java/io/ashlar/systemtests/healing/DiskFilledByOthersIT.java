@@ -111,8 +111,10 @@ final class DiskFilledByOthersIT {
         try (MultipathClient kept = cluster.host("kept", keptLun, MultipathOptions.DEFAULT, 1, 2);
                 MultipathClient gone =
                         cluster.host("gone", goneLun, MultipathOptions.DEFAULT, 1, 2)) {
-            for (int i = 0; i < KEPT_MIB; i++) {
-                assertThat(isWritten(kept, i)).isTrue();
+            // The other nodes learn with the next heartbeat that node 3 has space again.
+            Waiting.until("writes resume", TIMEOUT, () -> isWritten(kept, 0));
+            for (int i = 1; i < KEPT_MIB; i++) {
+                assertThat(isWritten(kept, i)).as("MiB %d is written", i).isTrue();
             }
             FutureTask<Void> filler = new FutureTask<>(this::fill);
             Thread.ofPlatform().start(filler);
