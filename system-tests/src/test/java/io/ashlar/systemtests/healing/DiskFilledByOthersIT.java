@@ -111,7 +111,7 @@ final class DiskFilledByOthersIT {
         try (MultipathClient kept = cluster.host("kept", keptLun, MultipathOptions.DEFAULT, 1, 2);
                 MultipathClient gone =
                         cluster.host("gone", goneLun, MultipathOptions.DEFAULT, 1, 2)) {
-            // The other nodes learn with the next heartbeat that node 3 has space again.
+            // Node 3 was also full, and notices the free space only at its next measurement.
             Waiting.until("writes resume", TIMEOUT, () -> isWritten(kept, 0));
             for (int i = 1; i < KEPT_MIB; i++) {
                 assertThat(isWritten(kept, i)).as("MiB %d is written", i).isTrue();
