@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +37,7 @@ final class RecoveryIT {
     private static final String FORMER_VOTER = "A former voter returns";
     private static final String NEWER_DATA = "A returning node has newer data";
 
+    private final List<Integer> mounted = new ArrayList<>();
     private Site site;
 
     @BeforeEach
@@ -49,6 +52,9 @@ final class RecoveryIT {
     @AfterEach
     void end() throws Exception {
         site.machines.killAll();
+        for (int node : mounted) {
+            site.run(node, "umount --lazy disk").orThrow();
+        }
         for (int node = 1; node <= 3; node++) {
             if (Files.exists(site.machines.file(node, "disk"))) {
                 site.erase(node, "disk");
@@ -288,6 +294,7 @@ final class RecoveryIT {
     }
 
     @Test
+    @Tag("needs.root")
     @Tag("needs.gcc")
     @Tag("needs.libc6-dev")
     void aFailedDiskWithTheLastCopyIsUsedAgain() throws Exception {
@@ -317,8 +324,9 @@ final class RecoveryIT {
 
         site.follow(LAST_COPY);
 
-        site.run(2, "ashlar device replace 2 $PWD/disk --yes").orThrow();
-        site.run(3, "ashlar device replace 3 $PWD/disk --yes").orThrow();
+        site.verify("db", db);
+        replaceDisk(2);
+        replaceDisk(3);
         site.awaitHealthy();
         site.kill(1);
         site.verify("db", db);
@@ -326,6 +334,7 @@ final class RecoveryIT {
 
     /** A drain is impossible there; see "Swap a node's only disk" in docs/disks.md. */
     @Test
+    @Tag("needs.root")
     void theOnlyDiskOfANodeIsSwapped() throws Exception {
         site.found(false);
         byte[] db = site.create("db", 32);
@@ -336,12 +345,26 @@ final class RecoveryIT {
         site.start(2);
         site.awaitCondition("DEVICE_FAILED");
 
-        site.run(2, "ashlar device replace 2 $PWD/disk --dry-run").orThrow();
-        site.run(2, "ashlar device replace 2 $PWD/disk --yes").orThrow();
+        replaceDisk(2);
 
         site.awaitHealthy();
         site.kill(1);
         site.verify("db", db);
+    }
+
+    /**
+     * A bind mount stands for the new disk, since a directory that is no mount point is refused.
+     */
+    private void replaceDisk(int node) throws Exception {
+        String replace = "ashlar device replace " + node + " $PWD/disk";
+        site.run(node, "mount --bind disk disk").orThrow();
+        mounted.add(node);
+        Waiting.until(
+                "the disk can be replaced",
+                Duration.ofMinutes(2),
+                () -> site.run(node, replace + " --dry-run").exitCode() == 0,
+                () -> site.run(node, replace + " --dry-run").errors());
+        site.run(node, replace + " --yes").orThrow();
     }
 
     @Test
