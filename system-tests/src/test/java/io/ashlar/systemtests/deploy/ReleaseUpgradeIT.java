@@ -10,6 +10,7 @@ import io.ashlar.systemtests.guest.AuthenticatingHost;
 import io.ashlar.systemtests.packages.Packages;
 import io.ashlar.systemtests.packages.Release;
 import io.ashlar.systemtests.packages.ReleasedVersion;
+import io.ashlar.systemtests.upgrade.JournalErrors;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

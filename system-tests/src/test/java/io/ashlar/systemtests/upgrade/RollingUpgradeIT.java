@@ -1,4 +1,4 @@
-package io.ashlar.systemtests.deploy;
+package io.ashlar.systemtests.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

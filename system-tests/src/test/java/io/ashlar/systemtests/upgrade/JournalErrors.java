@@ -1,4 +1,4 @@
-package io.ashlar.systemtests.deploy;
+package io.ashlar.systemtests.upgrade;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -12,17 +12,17 @@ import java.util.regex.Pattern;
  * <p>Old releases log a Raft request that arrives during a graceful shutdown as an error. That
  * message is accepted from their processes only.
  */
-final class JournalErrors {
+public final class JournalErrors {
     private static final Pattern RAFT_CLOSING =
             Pattern.compile("ServerNotReadyException: .* current state is (CLOSING|CLOSED)$");
 
     private final Set<String> oldProcesses = new HashSet<>();
 
-    void addOldRelease(long pid) {
+    public void addOldRelease(long pid) {
         oldProcesses.add(" ashlar[" + pid + "]: ");
     }
 
-    List<String> in(List<String> journal) {
+    public List<String> in(List<String> journal) {
         List<String> errors = new ArrayList<>();
         for (int i = 0; i < journal.size(); i++) {
             String line = journal.get(i);
