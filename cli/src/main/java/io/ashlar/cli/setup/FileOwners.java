@@ -25,13 +25,20 @@ public final class FileOwners {
      * the service, the unit's mount dependencies and the ownership of keys that root has put back.
      */
     static void restoreInstallation(Path configuration, NodeFile node) throws IOException {
-        Path metadata = node.metadataDirectory();
-        Files.createDirectories(metadata);
+        restoreMetadataDirectory(configuration, node);
         if (NodeSetup.isService(configuration)) {
-            Files.setOwner(metadata, NodeSetup.serviceUser());
+            Path metadata = node.metadataDirectory();
             giveToNode(metadata, node.keyFile().stream().toList());
             giveToNode(metadata, node.tlsDirectory().map(TlsDirectory::files).orElse(List.of()));
             MountDependencies.installIfMissing(metadata, node.storage());
+        }
+    }
+
+    /** The directory holds the node's lock, and its owner gets the files that root creates. */
+    static void restoreMetadataDirectory(Path configuration, NodeFile node) throws IOException {
+        Files.createDirectories(node.metadataDirectory());
+        if (NodeSetup.isService(configuration)) {
+            Files.setOwner(node.metadataDirectory(), NodeSetup.serviceUser());
         }
     }
 

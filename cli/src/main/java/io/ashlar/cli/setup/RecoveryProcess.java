@@ -31,7 +31,7 @@ final class RecoveryProcess {
      */
     void run(List<String> arguments, boolean isShown) {
         try {
-            FileOwners.restoreInstallation(configuration, node);
+            FileOwners.restoreMetadataDirectory(configuration, node);
             // RocksDB's native library is unpacked there.
             Path parent =
                     NativeLibraries.replacement(List.of())
@@ -44,10 +44,22 @@ final class RecoveryProcess {
                 FileOwners.followMetadataDirectory(node.metadataDirectory(), node.storage());
             }
         } catch (IOException e) {
-            throw CliException.failed(
-                    "%s cannot be used (%s); run this as root"
-                            .formatted(e.getMessage(), Reason.of(e)));
+            throw unusable(e);
         }
+    }
+
+    /** Prepares the service for its start, on a server whose system was reinstalled. */
+    void restoreInstallation() {
+        try {
+            FileOwners.restoreInstallation(configuration, node);
+        } catch (IOException e) {
+            throw unusable(e);
+        }
+    }
+
+    private static CliException unusable(IOException e) {
+        return CliException.failed(
+                "%s cannot be used (%s); run this as root".formatted(e.getMessage(), Reason.of(e)));
     }
 
     private void run(List<String> arguments, boolean isShown, Path temporary) throws IOException {

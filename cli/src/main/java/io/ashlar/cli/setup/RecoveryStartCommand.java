@@ -61,6 +61,7 @@ public final class RecoveryStartCommand implements Runnable {
                 return;
             }
         }
+        process.restoreInstallation();
         process.run(arguments(false), !confirmation.showsAction());
         out.printf(
                 "%nThis node is the only voter now. Start it, then run 'ashlar node rejoin' on each other node.%n");

@@ -91,10 +91,21 @@ final class SystemDisksLostIT {
             }
         } else if (command.equals("ashlar node token")) {
             token = cluster.ssh(node, command).strip();
+        } else if (command.startsWith("ashlar recovery start")) {
+            runReadOnly(node, command + " --dry-run");
+            cluster.ssh(node, command + " --yes");
+        } else if (command.startsWith("ashlar recovery survey")) {
+            runReadOnly(node, command);
         } else {
-            String confirmation = command.startsWith("ashlar recovery start") ? " --yes" : "";
-            cluster.ssh(node, command.replace("TOKEN", token) + confirmation);
+            cluster.ssh(node, command.replace("TOKEN", token));
         }
+    }
+
+    private void runReadOnly(int node, String command) throws Exception {
+        String listing = "find /etc/ashlar /etc/systemd/system -printf '%p %u %m %T@\\n' | sort";
+        String before = cluster.ssh(node, listing);
+        cluster.ssh(node, command);
+        assertThat(cluster.ssh(node, listing)).as(command).isEqualTo(before);
     }
 
     private Path home(int node) {
