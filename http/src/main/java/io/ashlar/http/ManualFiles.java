@@ -2,6 +2,7 @@ package io.ashlar.http;
 
 import io.ashlar.common.Reason;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.JarURLConnection;
 import java.net.URISyntaxException;
 import java.net.URL;
@@ -10,7 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,13 +59,14 @@ final class ManualFiles implements AutoCloseable {
             "This build has no manual. Run <code>bin/manual</code> in the source tree, and reload"
                     + " this page. The same text is in the directory <code>docs</code>.";
     private static final String UNREADABLE =
-            "The manual's archive is damaged. Install the package again, or run"
+            "The manual's archive is damaged. Install the package again and restart the node, or run"
                     + " <code>bin/manual</code> in a source tree. The package has the same text in"
                     + " <code>/usr/share/doc/ashlar</code>.";
     private static final String NOT_FOUND =
             "The <a href=\"" + ROOT + "\">manual</a> has no such page.";
 
     private final Path file;
+    private final Map<String, Boolean> intactByName = new ConcurrentHashMap<>();
     private @Nullable ZipFile archive;
 
     ManualFiles(Path file) {
@@ -114,10 +120,27 @@ final class ManualFiles implements AutoCloseable {
         String tag = "\"" + entry.getSize() + "-" + Long.toHexString(entry.getCrc()) + "\"";
         Map<String, String> headers = headers(name.substring(name.lastIndexOf('.') + 1));
         headers.put("ETag", tag);
-        return ifNoneMatch.contains(tag)
-                ? StreamedResponse.of(304, headers, new byte[0])
-                : new StreamedResponse(
-                        200, headers, entry.getSize(), () -> opened.getInputStream(entry));
+        if (ifNoneMatch.contains(tag)) {
+            return StreamedResponse.of(304, headers, new byte[0]);
+        }
+        return intactByName.computeIfAbsent(name, _ -> isIntact(opened, entry))
+                ? new StreamedResponse(
+                        200, headers, entry.getSize(), () -> opened.getInputStream(entry))
+                : notice(UNREADABLE);
+    }
+
+    /** {@link ZipFile} does not verify checksums. */
+    private boolean isIntact(ZipFile opened, ZipEntry entry) {
+        try (var content = new CheckedInputStream(opened.getInputStream(entry), new CRC32())) {
+            content.transferTo(OutputStream.nullOutputStream());
+            if (content.getChecksum().getValue() != entry.getCrc()) {
+                throw new ZipException("wrong checksum");
+            }
+            return true;
+        } catch (IOException e) {
+            LOG.warn("{} in {} cannot be read: {}", entry.getName(), file, Reason.of(e));
+            return false;
+        }
     }
 
     /** In the source tree, the manual may be built after the node's start. */

@@ -159,4 +159,18 @@ class ManualFilesTest {
 
         assertThat(send(to("/manual/")).body()).isEqualTo("home");
     }
+
+    /** Protects an operator from a page with altered commands: ZipFile verifies no checksum. */
+    @Test
+    void servesNoDamagedPage() throws Exception {
+        install(Map.of("disks.html", "ashlar device list"));
+        Path archive = directory.resolve("manual.zip");
+        byte[] bytes = Files.readAllBytes(archive);
+        int localHeaderBytes = 30 + "disks.html".length();
+        bytes[localHeaderBytes + 4] ^= 1;
+        Files.write(archive, bytes);
+        start();
+
+        assertThat(send(to("/manual/disks.html")).body()).contains("is damaged");
+    }
 }
