@@ -215,7 +215,8 @@ public final class DeviceDirectory {
                             + identity.node()
                             + ", and this is "
                             + config.node()
-                            + "; correct the directory or the node's id, or empty and format it");
+                            + "; use that node's node.yaml, or correct the directory. Empty it only"
+                            + " if its data is not needed");
         }
         if (!Files.isWritable(directory) || !Files.isWritable(database(directory))) {
             throw new DeviceException(

@@ -229,11 +229,23 @@ final class DeviceLayout {
                                     + " the directory from dataDirectories; %s")
                             .formatted(path, moved.get(), howToConfirm(path, moved.get())));
         }
-        Optional<String> obstacle = whyNotFormat(path, mounts).or(this::absentDevice);
+        Optional<String> obstacle =
+                whyNotFormat(path, mounts).or(this::absentDevice).or(() -> bareMountPoint(path));
         if (obstacle.isPresent()) {
             throw OperatorException.start(path + " is not formatted: " + obstacle.get());
         }
         actions.put(path, new Action.Format());
+    }
+
+    /** A reinstalled server has lost the list of its devices, and its fstab may lack a disk. */
+    private Optional<String> bareMountPoint(Path path) {
+        return lastSeen.isEmpty()
+                        && !mounts.isMountPoint(path)
+                        && found.values().stream().anyMatch(mounts::isMountPoint)
+                ? Optional.of(
+                        "it is not a mount point, and this node has lost the list of its devices;"
+                                + " mount its disk, or remove it from dataDirectories for this start")
+                : Optional.empty();
     }
 
     /** A part's directory is on its disk, so it cannot be a bare mount point. */
@@ -301,7 +313,12 @@ final class DeviceLayout {
         if (problem.isPresent()) {
             return "its disk is not mounted or not accessible: " + problem.get() + RESTART;
         }
-        return "%s is empty; mount its disk%s; %s".formatted(path, RESTART, howToConfirm(path, id));
+        // Unlike the marker file, the command refuses to give up a last copy.
+        String replacement =
+                mounts.isMountPoint(path)
+                        ? "if it is a new disk, run 'ashlar device replace'"
+                        : howToConfirm(path, id);
+        return "%s is empty; mount its disk%s; %s".formatted(path, RESTART, replacement);
     }
 
     /** The advice for an operator whose empty directory is a new disk. Ends with a command. */

@@ -122,6 +122,7 @@ public final class DeviceSet implements AutoCloseable {
             complete = true;
             return devices;
         } catch (DeviceException e) {
+            directory.withdrawNewClaim();
             throw OperatorException.start(e);
         } finally {
             if (!complete) {

@@ -50,6 +50,7 @@ public final class NodeDirectory implements AutoCloseable {
     private final StateFile failures;
     private final StateFile formats;
     private volatile int format = FormatVersion.BASELINE;
+    private boolean isNewClaim;
 
     private NodeDirectory(Path directory, FileChannel lockChannel) {
         this.directory = directory;
@@ -153,6 +154,7 @@ public final class NodeDirectory implements AutoCloseable {
             fields.put("cluster", cluster.toString());
             fields.put("node", Integer.toString(node.value()));
             identity.write(fields);
+            isNewClaim = true;
             return;
         }
         var owner = new NodeIdentity(identity.read("cluster"), identity.read("node"));
@@ -162,6 +164,16 @@ public final class NodeDirectory implements AutoCloseable {
             throw OperatorException.start(
                     "%s %s; correct '%s', or name another metadataDirectory"
                             .formatted(directory, conflict.get(), key));
+        }
+    }
+
+    /**
+     * Deletes the identity if {@link #open} has just written it. Called when the data disks cannot
+     * be opened, since the configuration may be that of another node.
+     */
+    public void withdrawNewClaim() {
+        if (isNewClaim) {
+            identity.delete();
         }
     }
 

@@ -54,6 +54,14 @@ final class StateFile {
         }
     }
 
+    void delete() {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            throw diskProblem(file.resolveSibling(""), e);
+        }
+    }
+
     /**
      * The fields, in file order; none if the file does not exist.
      *

@@ -3,6 +3,7 @@ package io.ashlar.node.recovery;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.metadata.access.AuditEntry;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.recovery.Lineage;
 import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.recovery.SavedState;
@@ -44,6 +45,7 @@ final class RecoveryReport {
         }
         lines.add(
                 "Surveyed: " + nodes(surveys.stream().map(survey -> survey.node().id()).toList()));
+        surveys.forEach(survey -> lines.addAll(deviceChanges(survey.node(), saved.state())));
         lines.add(
                 "Placement groups with an up-to-date replica: "
                         + (state.placementGroups().size() - plan.groupsWithLoss().size())
@@ -91,6 +93,35 @@ final class RecoveryReport {
         lines.add("");
         lines.addAll(volumes(state));
         return String.join("\n", lines);
+    }
+
+    /** The state lists the devices that worked; a reinstalled node has no such list of its own. */
+    private static List<String> deviceChanges(NodeRecord surveyed, ControlState saved) {
+        NodeRecord known = saved.nodes().get(surveyed.id());
+        if (known == null) {
+            return List.of();
+        }
+        long found = surveyed.devices().stream().filter(known.devices()::contains).count();
+        List<String> lines = new ArrayList<>();
+        if (found < known.devices().size()) {
+            lines.add(
+                    ("Node %s lacks %s of its %s devices; unless they have failed, mount them, list"
+                                    + " them in dataDirectories, and survey the node again")
+                            .formatted(
+                                    surveyed.id().value(),
+                                    known.devices().size() - found,
+                                    known.devices().size()));
+        }
+        if (found < surveyed.devices().size()) {
+            lines.add(
+                    ("Node %s had %s of its %s devices out of service; unless they are new or have a last"
+                                    + " copy, remove them from dataDirectories, and survey the node again")
+                            .formatted(
+                                    surveyed.id().value(),
+                                    surveyed.devices().size() - found,
+                                    surveyed.devices().size()));
+        }
+        return lines;
     }
 
     /** Describes what only a diverged history has. */

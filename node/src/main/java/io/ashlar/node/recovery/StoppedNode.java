@@ -51,7 +51,11 @@ public final class StoppedNode implements AutoCloseable {
         try {
             configuration.deviceDirectories().forEach(path -> open(path, nativeDirectory));
         } catch (RuntimeException e) {
-            close();
+            try {
+                directory.withdrawNewClaim();
+            } finally {
+                close();
+            }
             throw e;
         }
     }

@@ -338,6 +338,32 @@ class DeviceSetTest {
         assertThat(startAndStop()).isEqualTo(ids);
     }
 
+    /** Protects the root file system of a reinstalled server, whose fstab lacks a disk. */
+    @Test
+    void aBareMountPointIsNotFormattedAfterTheMetadataWasLost() throws IOException {
+        List<DeviceId> ids = startAndStop();
+        Files.delete(home.resolve("metadata/devices"));
+        remount("two", "unmounted");
+        list(mounts().mounted(), "one");
+
+        assertThatThrownBy(this::startAndStop)
+                .hasMessageContainingAll("two is not formatted", "not a mount point");
+
+        assertThat(home.resolve("two")).isEmptyDirectory();
+        remount("unmounted", "two");
+        assertThat(startAndStop()).isEqualTo(ids);
+    }
+
+    /** Protects a last copy, which 'device replace' checks for and the marker file does not. */
+    @Test
+    void theAdviceForANewMountedDiskIsToReplaceTheDevice() throws IOException {
+        startAndStop();
+        remount("two", "removed");
+        list(mounts().mounted(), "two");
+
+        assertThat(reportedFailure()).contains("ashlar device replace").doesNotContain("touch");
+    }
+
     /** Protects the mount point that a disk has left, and the disk when a new one comes there. */
     @Test
     void theFormerMountPointOfADiskIsFormattedOnlyOnRequest() throws Exception {
