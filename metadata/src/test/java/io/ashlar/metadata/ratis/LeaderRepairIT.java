@@ -1,8 +1,10 @@
 package io.ashlar.metadata.ratis;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.EngineStatus.Role;
 import io.ashlar.metadata.engine.Voter;
 import java.lang.reflect.Field;
@@ -10,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.segmented.HungLog;
@@ -35,7 +38,10 @@ class LeaderRepairIT {
         return group.leader().run().appenders().running();
     }
 
-    /** Protects the removal of a hung disk's replicas, if that disk also has the leader's log. */
+    /**
+     * Protects the removal of a hung disk's replicas, if that disk also has the leader's log. In a
+     * node, the fault detectors start the transfer; HiccupsIT covers that.
+     */
     @Test
     void changesContinueWhileTheLeadersLogHangs() throws Exception {
         start(3);
@@ -46,6 +52,14 @@ class LeaderRepairIT {
         try {
             follower.propose("y".getBytes(StandardCharsets.UTF_8), TIMEOUT)
                     .exceptionally(_ -> null);
+            Optional<NodeId> successor =
+                    await("a successor")
+                            .atMost(Duration.ofSeconds(10))
+                            .until(() -> leader.logStall().successor(), Optional::isPresent);
+            assertThat(follower.status().appliedIndex()).isLessThanOrEqualTo(index);
+
+            leader.handOverLeadership(successor.orElseThrow());
+
             await("a commit")
                     .atMost(Duration.ofSeconds(10))
                     .until(() -> follower.status().appliedIndex() > index);

@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -87,19 +86,20 @@ class LostAppendsIT {
 
     /** Its view would stay behind while it is the primary of groups. */
     @Test
-    void aFollowerWhoseLogHangsLosesContactWithTheLeader() throws Exception {
+    void aFollowerWhoseLogHangsReportsThatItIsBehind() throws Exception {
         group.startAll(root, 3);
         RatisEngine leader = group.leader();
         RatisEngine follower = group.engines.get((group.engines.indexOf(leader) + 1) % 3);
-        long second = TimeUnit.SECONDS.toNanos(1);
         Runnable release = HungLog.hang(follower.run().division().getRaftLog());
         try {
             leader.propose(new byte[] {'y'}, LIMIT).join();
-            await().atMost(LIMIT).until(() -> follower.leaderContact().silenceNanos() > 3 * second);
+            await().atMost(LIMIT)
+                    .during(Duration.ofSeconds(3))
+                    .until(() -> follower.logStall().isBehind());
         } finally {
             release.run();
         }
-        await().atMost(LIMIT).until(() -> follower.leaderContact().silenceNanos() < second);
+        await().atMost(LIMIT).until(() -> !follower.logStall().isBehind());
     }
 
     /** So a switch port with a smaller MTU drops no append. */

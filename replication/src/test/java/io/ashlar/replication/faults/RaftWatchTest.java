@@ -22,9 +22,10 @@ final class RaftWatchTest {
 
     private long now = POLL_NANOS;
     private int nodeCount = 3;
+    private long logStallNanos;
     private LeaderContact contact = LeaderContact.UNKNOWN;
     private final RaftWatch watch =
-            new RaftWatch(SELF, () -> now, metadata(), () -> nodeCount, () -> 0);
+            new RaftWatch(SELF, () -> now, metadata(), () -> nodeCount, () -> logStallNanos);
 
     @Test
     void aLeaderDoesNotCountForATakeoverFromItself() {
@@ -39,6 +40,24 @@ final class RaftWatchTest {
         poll(LeaderContact.NO_LEADER, 5);
         assertThat(watch.hasLeaderBesides(OTHER)).isFalse();
         assertThat(watch.lacksRaft()).as("without evidence that others have Raft").isFalse();
+    }
+
+    @Test
+    void aFollowerWhoseLogHangsLacksRaftAlthoughHeartbeatsArrive() {
+        // Protects the groups whose primary's view would stay behind.
+        var heartbeat = new LeaderContact(false, 0, true, Optional.of(LEADER));
+        poll(heartbeat, 1);
+        while (logStallNanos < 12 * POLL_NANOS) {
+            logStallNanos += POLL_NANOS;
+            poll(heartbeat, 1);
+            watch.onLeaderWorks();
+        }
+        assertThat(watch.lacksRaft()).isTrue();
+
+        logStallNanos = 0;
+        poll(heartbeat, 1);
+
+        assertThat(watch.lacksRaft()).isFalse();
     }
 
     @Test
