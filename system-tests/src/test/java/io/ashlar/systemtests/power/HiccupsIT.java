@@ -9,6 +9,7 @@ import io.ashlar.systemtests.load.LoadPlan;
 import io.ashlar.systemtests.load.VerifyingLoad;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -74,6 +75,11 @@ final class HiccupsIT {
                 assertThat(catchUps()).isEqualTo(catchUps);
                 assertThat(cluster.isWhole()).isTrue();
 
+                if (cluster.api(1).status().path("leader").asInt() == 2) {
+                    hangAFollower(1, leaderLog);
+                } else {
+                    hangAFollower(2, followerLog);
+                }
                 loseTheFirstServer();
                 load.stop(TIMEOUT);
                 load.verifyAll(host);
@@ -123,6 +129,25 @@ final class HiccupsIT {
         assertThat(cluster.directory().resolve("node1/node.log"))
                 .content()
                 .contains("its log is not being stored");
+    }
+
+    /** The follower still gets the leader's heartbeats, but applies no change. */
+    private void hangAFollower(int node, CuttableDisk log) throws Exception {
+        Path messages = cluster.directory().resolve("node" + node + "/node.log");
+        int known = Files.readString(messages).length();
+        log.setHung(true);
+        try {
+            cluster.api(3 - node)
+                    .change("POST", "/v1/volumes", "{\"name\": \"fourth\", \"size\": \"1MiB\"}");
+            Waiting.until(
+                    "the follower notices that it lacks Raft",
+                    TIMEOUT,
+                    () -> Files.readString(messages).indexOf("lacks contact with Raft", known) > 0);
+        } finally {
+            log.setHung(false);
+        }
+        Waiting.until("all replicas are in sync", TIMEOUT, cluster::isWhole);
+        awaitProgress();
     }
 
     private void loseTheFirstServer() throws Exception {

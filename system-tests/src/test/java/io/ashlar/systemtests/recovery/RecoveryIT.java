@@ -391,6 +391,44 @@ final class RecoveryIT {
     }
 
     @Test
+    void newerDataOnADiskThatWasUnmountedDuringTheRejoinIsNotOverwritten() throws Exception {
+        site.found(false);
+        byte[] db = site.create("db", 16);
+        site.write("db", db);
+        byte[] old = db.clone();
+        site.kill(1);
+        site.write("db", db);
+        site.kill(2, 3);
+        site.follow(LOST_MAJORITY);
+        site.run(2, "mv disk unmounted && mkdir disk").orThrow();
+
+        site.run(2, "ashlar node rejoin").orThrow();
+        assertThat(site.refusal(2)).contains("may have newer data", "mount its disk");
+
+        // The operator gives the disk up, and mounts it later after all.
+        site.run(2, "ashlar node rejoin --discard-newer-data").orThrow();
+        site.start(2);
+        Waiting.until(
+                "node 2 has rejoined",
+                Duration.ofMinutes(2),
+                () -> Files.notExists(site.machines.file(2, "metadata/rejoin")));
+        site.awaitCondition("DEVICE_FAILED");
+        site.kill(2);
+        site.run(2, "rm -r disk && mv unmounted disk").orThrow();
+        assertThat(site.refusal(2)).contains("has newer data", "--discard-newer-data");
+
+        site.follow(RestoredImageIT.KEEP_CLUSTER);
+        site.run(3, "ashlar node rejoin --discard-newer-data").orThrow();
+        site.start(3);
+        site.awaitHealthy();
+        site.kill(2);
+        site.start(2);
+        site.awaitHealthy();
+        site.kill(1);
+        site.verify("db", old);
+    }
+
+    @Test
     void aStaleSurvivorNeverOverwritesNewerData() throws Exception {
         site.found(false);
         byte[] db = site.create("db", 32);
