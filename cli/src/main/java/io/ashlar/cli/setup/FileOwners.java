@@ -1,6 +1,8 @@
 package io.ashlar.cli.setup;
 
 import io.ashlar.cli.client.NodeFile;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.common.files.MountTable;
 import io.ashlar.security.TlsDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,10 +38,21 @@ public final class FileOwners {
 
     /** The directory holds the node's lock, and its owner gets the files that root creates. */
     static void restoreMetadataDirectory(Path configuration, NodeFile node) throws IOException {
-        Files.createDirectories(node.metadataDirectory());
+        createOnItsDisk(node.metadataDirectory(), MountTable.SYSTEM);
         if (NodeSetup.isService(configuration)) {
             Files.setOwner(node.metadataDirectory(), NodeSetup.serviceUser());
         }
+    }
+
+    /** The service mounts the directory's disk, which would hide what was written before. */
+    static void createOnItsDisk(Path metadata, MountTable mounts) throws IOException {
+        Optional<String> missing = mounts.missingMount(metadata);
+        if (missing.isPresent()) {
+            throw CliException.failed(
+                    "metadataDirectory: %s, or correct that file if the disk is lost"
+                            .formatted(missing.get()));
+        }
+        Files.createDirectories(metadata);
     }
 
     /** Creates a directory that the node's user can enter, whatever root's umask is. */

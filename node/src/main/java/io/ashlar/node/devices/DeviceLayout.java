@@ -43,6 +43,9 @@ final class DeviceLayout {
      */
     private static final String REPLACES = DataDirectory.REPLACES_PREFIX;
 
+    /** The same, on a node that has lost the list of its devices. */
+    private static final String REPLACES_UNKNOWN = REPLACES + "unknown";
+
     private static final String RESTART = ", then restart the node";
 
     /** The action for one directory. */
@@ -199,6 +202,10 @@ final class DeviceLayout {
         if (unreadable.containsKey(path) || whyNotFormat(path, mounts).isPresent()) {
             return;
         }
+        Path unknown = path.resolve(REPLACES_UNKNOWN);
+        if (lastSeen.isEmpty() && Files.exists(unknown)) {
+            actions.put(path, new Action.FormatConfirmed(unknown, Optional.empty()));
+        }
         for (DeviceId id : lastSeen.keySet()) {
             if (Files.exists(marker(path, id))) {
                 Optional<DeviceId> replaced =
@@ -244,7 +251,8 @@ final class DeviceLayout {
                         && found.values().stream().anyMatch(mounts::isMountPoint)
                 ? Optional.of(
                         "it is not a mount point, and this node has lost the list of its devices;"
-                                + " mount its disk, or remove it from dataDirectories for this start")
+                                + " mount its disk, or remove it from dataDirectories until then; "
+                                + howToConfirm(path.resolve(REPLACES_UNKNOWN)))
                 : Optional.empty();
     }
 
@@ -323,7 +331,11 @@ final class DeviceLayout {
 
     /** The advice for an operator whose empty directory is a new disk. Ends with a command. */
     static String howToConfirm(Path path, DeviceId id) {
-        String quoted = marker(path, id).toString().replace("'", "'\\''");
+        return howToConfirm(marker(path, id));
+    }
+
+    private static String howToConfirm(Path marker) {
+        String quoted = marker.toString().replace("'", "'\\''");
         return "if it is a new disk, confirm that before the next start: touch '" + quoted + "'";
     }
 

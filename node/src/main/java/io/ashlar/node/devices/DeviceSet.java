@@ -122,11 +122,11 @@ public final class DeviceSet implements AutoCloseable {
             complete = true;
             return devices;
         } catch (DeviceException e) {
-            directory.withdrawNewClaim();
             throw OperatorException.start(e);
         } finally {
             if (!complete) {
                 devices.close();
+                directory.withdrawNewClaim();
             }
         }
     }
@@ -371,6 +371,11 @@ public final class DeviceSet implements AutoCloseable {
     /** The devices that are not known to have failed. */
     public synchronized List<ChunkDevice> working() {
         return slots.stream().flatMap(slot -> slot.working().stream()).toList();
+    }
+
+    /** The directories of the devices that have not failed, but were missing at the start. */
+    public synchronized List<Path> absent() {
+        return slots.stream().filter(slot -> slot.isAbsent).map(slot -> slot.path).toList();
     }
 
     /** Bytes of writes that are queued for the disks. Does not block. */

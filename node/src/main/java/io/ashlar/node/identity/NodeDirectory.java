@@ -168,8 +168,8 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     /**
-     * Deletes the identity if {@link #open} has just written it. Called when the data disks cannot
-     * be opened, since the configuration may be that of another node.
+     * Deletes the identity if {@link #open} has just written it. Called when the directory stays
+     * unused, since the configuration may be that of another node.
      */
     public void withdrawNewClaim() {
         if (isNewClaim) {

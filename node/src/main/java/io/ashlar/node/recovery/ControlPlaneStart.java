@@ -3,7 +3,6 @@ package io.ashlar.node.recovery;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.common.DeviceId;
-import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Reason;
 import io.ashlar.common.files.DurableFile;
@@ -12,23 +11,25 @@ import io.ashlar.metadata.ControlPlaneRepair;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.MetadataConfig;
 import io.ashlar.metadata.access.AuditEntry;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.recovery.Lineage;
-import io.ashlar.metadata.recovery.StoredSplits;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Survey;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.exit.OperatorException;
 import io.ashlar.replication.service.StoredReplicas;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,11 +43,6 @@ import org.slf4j.LoggerFactory;
  * rejoin (docs/protocol.md, "Rejoin").
  */
 public final class ControlPlaneStart {
-    /**
-     * In the rejoin marker: the administrator accepts the loss of writes that only this node has.
-     */
-    private static final String DISCARD = "discard-newer-data";
-
     /** In the rejoin marker: the node has found its Raft log to be an earlier image. */
     private static final String WENT_BACK = "went-back";
 
@@ -57,6 +53,8 @@ public final class ControlPlaneStart {
 
     private final MetadataFiles files;
     private final List<ChunkDevice> devices;
+    private final List<Path> absent;
+    private final DiskExports exports;
     private final ControlPlaneRepair repair;
     private final GenerationGuard guard;
     private final HistoryCheck history;
@@ -75,17 +73,24 @@ public final class ControlPlaneStart {
 
     /**
      * @param devices the working devices; no group uses them yet
+     * @param absent the directories of devices that have not failed, but cannot be opened
      * @throws OperatorException if the node must not start
      */
     public static ControlPlaneStart prepare(
-            Clock clock, NodeConfiguration node, MetadataConfig config, List<ChunkDevice> devices) {
-        ControlPlaneStart start = new ControlPlaneStart(node, config, devices);
+            Clock clock,
+            NodeConfiguration node,
+            MetadataConfig config,
+            List<ChunkDevice> devices,
+            List<Path> absent) {
+        ControlPlaneStart start = new ControlPlaneStart(node, config, devices, absent);
         try {
             if (!Files.exists(start.files.rejoinMarker())) {
                 start.resume();
             }
             if (Files.exists(start.files.rejoinMarker())) {
                 start.rejoin(clock);
+            } else {
+                start.adoptLateDevices();
             }
         } catch (IOException e) {
             throw start.files.failure(e);
@@ -96,11 +101,15 @@ public final class ControlPlaneStart {
     }
 
     private ControlPlaneStart(
-            NodeConfiguration node, MetadataConfig config, List<ChunkDevice> devices) {
+            NodeConfiguration node,
+            MetadataConfig config,
+            List<ChunkDevice> devices,
+            List<Path> absent) {
         this.config = config;
+        this.absent = absent;
         this.devices = devices;
         this.files = new MetadataFiles(node.metadataDirectory());
-        DiskExports exports = DiskExports.read(node, deviceIds());
+        this.exports = DiskExports.read(node, deviceIds());
         this.known = exports.newest();
         this.exportGeneration = known.recovery().generation();
         this.hasExport = known.isFounded();
@@ -150,6 +159,38 @@ public final class ControlPlaneStart {
         }
     }
 
+    /**
+     * A disk that was missing at the recovery or the rejoin has an export of an earlier generation,
+     * and this node's record does not list its devices.
+     */
+    private void adoptLateDevices() {
+        if (exports.working().stream().allMatch(export -> export.generation() >= generation)) {
+            return;
+        }
+        storedState()
+                .ifPresent(state -> {
+                    NodeRecord self = state.nodes().get(config.node());
+                    List<ChunkDevice> late =
+                            devices.stream()
+                                    .filter(device ->
+                                            self != null && !self.devices().contains(device.id()))
+                                    .toList();
+                    late.forEach(device -> NewerData.checkLateDevice(device, state));
+                    late.forEach(device -> new StoredReplicas(device).adopt(state));
+                });
+    }
+
+    private Optional<ControlState> storedState() {
+        try {
+            return repair.readLog().map(StateExport::state);
+        } catch (IOException e) {
+            throw OperatorException.start(
+                    "the Raft log in %s cannot be read: %s; run 'ashlar node rejoin'"
+                            .formatted(files.raft(), Reason.of(e)),
+                    e);
+        }
+    }
+
     /** On a busy machine, loading the Raft client can take longer than a query may. */
     private NavigableMap<Long, List<Voter>> askPeers() {
         NavigableMap<Long, List<Voter>> answers = repair.generationsOf(peers);
@@ -163,7 +204,7 @@ public final class ControlPlaneStart {
 
     private void rejoin(Clock clock) throws IOException {
         String marker = Files.readString(files.rejoinMarker(), StandardCharsets.ISO_8859_1);
-        boolean mayDiscard = marker.contains(DISCARD);
+        boolean mayDiscard = marker.contains(NewerData.DISCARD);
         long deadline = clock.nanos() + LEADER_TIMEOUT.toNanos();
         while (true) {
             try {
@@ -208,8 +249,8 @@ public final class ControlPlaneStart {
                     "no node answers at " + peers.stream().map(Voter::raftAddress).toList());
         }
         generation = newest.getKey();
-        if (generation < Math.max(exportGeneration, repair.storedGeneration().orElse(0))
-                && !mayDiscard) {
+        long ownGeneration = Math.max(exportGeneration, repair.storedGeneration().orElse(0));
+        if (generation < ownGeneration && !mayDiscard) {
             throw OperatorException.start(
                     "this node took part in a later recovery than the nodes that answer; start the recovered nodes, or delete "
                             + files.rejoinMarker()
@@ -224,6 +265,9 @@ public final class ControlPlaneStart {
                 refuseNewerData(state);
             }
             history.check(generation, leader, state);
+            if (generation > ownGeneration) {
+                NewerData.checkNoneIsAbsent(absent);
+            }
         } else if (history.hasHistory()) {
             history.checkMayDiscard(repair.stateOf(generation, leader), deviceIds());
         }
@@ -250,28 +294,11 @@ public final class ControlPlaneStart {
 
     /** Refuses a rejoin whose catch-up would overwrite newer data. */
     private void refuseNewerData(ControlState recovered) {
-        List<PgId> newer =
-                devices.stream()
-                        .map(device -> new StoredReplicas(device).logs())
-                        .flatMap(logs -> StoredSplits.splitReplicas(logs, recovered).stream())
-                        .filter(recovered.recovery()::lacksWritesOf)
-                        .map(Survey.Replica::group)
-                        .toList();
         List<AuditEntry> changes =
                 exportGeneration == generation
                         ? List.of()
                         : Lineage.missingChanges(known, recovered);
-        if (!newer.isEmpty() || !changes.isEmpty()) {
-            throw OperatorException.start(
-                    "this node has newer data than the recovered cluster"
-                            + (newer.isEmpty()
-                                    ? ": " + RecoveryReport.changes(changes)
-                                    : ", in " + RecoveryReport.groups(newer))
-                            + "; nothing was changed. To keep that data, stop the other nodes and run 'ashlar recovery start' here;"
-                            + " to lose it, run 'ashlar node rejoin --"
-                            + DISCARD
-                            + "'");
-        }
+        NewerData.checkRejoin(devices, changes, recovered);
     }
 
     public MetadataConfig config() {

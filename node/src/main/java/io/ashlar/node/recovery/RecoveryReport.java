@@ -1,7 +1,9 @@
 package io.ashlar.node.recovery;
 
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
+import io.ashlar.common.files.DataDirectory;
 import io.ashlar.metadata.access.AuditEntry;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.recovery.Lineage;
@@ -101,27 +103,39 @@ final class RecoveryReport {
         if (known == null) {
             return List.of();
         }
-        long found = surveyed.devices().stream().filter(known.devices()::contains).count();
+        List<String> lacking = devicesOnlyOf(known, surveyed);
+        List<String> unlisted = devicesOnlyOf(surveyed, known);
         List<String> lines = new ArrayList<>();
-        if (found < known.devices().size()) {
+        if (!lacking.isEmpty()) {
             lines.add(
-                    ("Node %s lacks %s of its %s devices; unless they have failed, mount them, list"
-                                    + " them in dataDirectories, and survey the node again")
+                    ("Node %s lacks %s of its %s devices (%s); unless they have failed, mount them,"
+                                    + " list them in dataDirectories, and survey the node again")
                             .formatted(
                                     surveyed.id().value(),
-                                    known.devices().size() - found,
-                                    known.devices().size()));
+                                    lacking.size(),
+                                    known.devices().size(),
+                                    String.join(", ", lacking)));
         }
-        if (found < surveyed.devices().size()) {
+        if (!unlisted.isEmpty()) {
             lines.add(
-                    ("Node %s had %s of its %s devices out of service; unless they are new or have a last"
-                                    + " copy, remove them from dataDirectories, and survey the node again")
+                    ("Node %s had %s of its %s devices out of service (%s, as in each directory's file %s);"
+                                    + " unless they are new or have a last copy, remove them from"
+                                    + " dataDirectories, and survey the node again")
                             .formatted(
                                     surveyed.id().value(),
-                                    surveyed.devices().size() - found,
-                                    surveyed.devices().size()));
+                                    unlisted.size(),
+                                    surveyed.devices().size(),
+                                    String.join(", ", unlisted),
+                                    DataDirectory.IDENTITY_FILE));
         }
         return lines;
+    }
+
+    private static List<String> devicesOnlyOf(NodeRecord node, NodeRecord other) {
+        return node.devices().stream()
+                .filter(device -> !other.devices().contains(device))
+                .map(DeviceId::toString)
+                .toList();
     }
 
     /** Describes what only a diverged history has. */

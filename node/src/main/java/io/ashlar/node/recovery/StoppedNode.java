@@ -3,6 +3,7 @@ package io.ashlar.node.recovery;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.chunkstore.IndexLink;
 import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.time.BootTimeClock;
@@ -37,6 +38,7 @@ public final class StoppedNode implements AutoCloseable {
     private final MetadataFiles files;
     private final Consumer<String> warnings;
     private final List<ChunkDevice> devices = new ArrayList<>();
+    private boolean hasBegun;
 
     /**
      * @param nativeDirectory for RocksDB's library
@@ -51,11 +53,7 @@ public final class StoppedNode implements AutoCloseable {
         try {
             configuration.deviceDirectories().forEach(path -> open(path, nativeDirectory));
         } catch (RuntimeException e) {
-            try {
-                directory.withdrawNewClaim();
-            } finally {
-                close();
-            }
+            close();
             throw e;
         }
     }
@@ -64,6 +62,7 @@ public final class StoppedNode implements AutoCloseable {
         try {
             Optional<DeviceId> id = RocksChunkDevice.identify(path);
             Optional<String> failure = id.flatMap(directory::failureOf);
+            Optional<Path> lostIndex = IndexLink.missingTarget(path);
             if (id.isEmpty()) {
                 warnings.accept(path + " holds no device; is its disk mounted?");
             } else if (failure.isPresent()) {
@@ -72,6 +71,10 @@ public final class StoppedNode implements AutoCloseable {
                                 + path
                                 + " is left out, since it has failed: "
                                 + failure.get());
+            } else if (lostIndex.isPresent()) {
+                warnings.accept(
+                        "the device in %s is left out, since its index is missing in %s; is that disk mounted?"
+                                .formatted(path, lostIndex.get()));
             } else {
                 DeviceConfig config =
                         configuration
@@ -147,6 +150,7 @@ public final class StoppedNode implements AutoCloseable {
 
     /** Makes this node the only voter of a new generation, which begins with this state. */
     void begin(ControlState state) {
+        hasBegun = true;
         try {
             Path draft = files.directory().resolve("raft.draft-" + state.recovery().generation());
             repair(draft).createLog(state);
@@ -179,6 +183,10 @@ public final class StoppedNode implements AutoCloseable {
     @Override
     public void close() {
         devices.forEach(ChunkDevice::close);
-        directory.close();
+        try (directory) {
+            if (!hasBegun) {
+                directory.withdrawNewClaim();
+            }
+        }
     }
 }

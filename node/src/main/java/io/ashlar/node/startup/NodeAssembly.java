@@ -252,7 +252,13 @@ public final class NodeAssembly implements AutoCloseable {
 
     private Control startControlPlane(Base base) {
         var config = metadataConfig(base.bootId, base.security.map(NodeSecurity::credentials));
-        var start = ControlPlaneStart.prepare(clock, configuration, config, base.devices.working());
+        var start =
+                ControlPlaneStart.prepare(
+                        clock,
+                        configuration,
+                        config,
+                        base.devices.working(),
+                        base.devices.absent());
         MetadataServer server = opened("control plane", startMetadata(start));
         if (!start.isVoter()) {
             server.follow();

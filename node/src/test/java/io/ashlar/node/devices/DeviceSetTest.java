@@ -354,6 +354,29 @@ class DeviceSetTest {
         assertThat(startAndStop()).isEqualTo(ids);
     }
 
+    /** Protects a node that has one device on its system disk, from a start that never succeeds. */
+    @Test
+    void aPlainDirectoryIsFormattedOnRequestAfterTheMetadataWasLost() throws Exception {
+        List<DeviceId> ids = startAndStop();
+        Files.delete(home.resolve("metadata/devices"));
+        remount("two", "reinstalled");
+        list(mounts().mounted(), "one");
+
+        runTheCommandIn(catchThrowable(this::startAndStop).getMessage());
+
+        assertThat(startAndStop()).hasSize(2).contains(ids.getFirst());
+    }
+
+    /** The configuration may be that of another node, whose disks are mounted next. */
+    @Test
+    void aRefusedFirstStartDoesNotClaimTheMetadataDirectory() throws IOException {
+        list(mounts().declared(), "two");
+
+        assertThatThrownBy(this::startAndStop).hasMessageContaining("not mounted");
+
+        assertThat(home.resolve("metadata/identity")).doesNotExist();
+    }
+
     /** Protects a last copy, which 'device replace' checks for and the marker file does not. */
     @Test
     void theAdviceForANewMountedDiskIsToReplaceTheDevice() throws IOException {

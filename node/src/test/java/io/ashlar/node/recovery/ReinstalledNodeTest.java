@@ -3,6 +3,7 @@ package io.ashlar.node.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.chunkstore.IndexLink;
 import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.time.BootTimeClock;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReinstalledNodeTest {
     @TempDir private Path root;
 
+    private final List<String> warnings = new ArrayList<>();
     private NodeConfiguration configuration;
 
     @BeforeEach
@@ -43,7 +45,8 @@ final class ReinstalledNodeTest {
         assertThat(report(configuration)).doesNotContain("Node 1");
 
         assertThat(report(edited(", " + root.resolve("disk1"), "")))
-                .contains("Node 1 lacks 1 of its 2 devices");
+                .contains("Node 1 lacks 1 of its 2 devices", deviceIn("disk1"))
+                .doesNotContain(deviceIn("disk0"));
     }
 
     @Test
@@ -53,7 +56,29 @@ final class ReinstalledNodeTest {
                 configuration.device(failed, new BootTimeClock()), RandomSource.system());
 
         assertThat(report(edited("disk1]", "disk1, " + failed + "]")))
-                .contains("Node 1 had 1 of its 3 devices out of service");
+                .contains("Node 1 had 1 of its 3 devices out of service", deviceIn("failed"));
+    }
+
+    @Test
+    void aDeviceWhoseIndexDiskIsLostIsLeftOut() throws IOException {
+        Files.createSymbolicLink(
+                root.resolve("disk1").resolve(IndexLink.NAME), root.resolve("ssd/index"));
+
+        assertThat(report(configuration)).contains("Node 1 lacks 1 of its 2 devices");
+        assertThat(warnings).singleElement().asString().contains("disk1", "ssd/index");
+    }
+
+    @Test
+    void aSurveyWithoutMountedDisksDoesNotClaimTheMetadataDirectory() throws IOException {
+        Files.move(root.resolve("disk0"), root.resolve("unmounted0"));
+        Files.move(root.resolve("disk1"), root.resolve("unmounted1"));
+        Files.createDirectory(root.resolve("disk0"));
+        Files.createDirectory(root.resolve("disk1"));
+        NodeConfiguration other = edited("node: 1", "node: 2");
+
+        assertThatThrownBy(() -> report(other)).hasMessageContaining("mount its disks");
+
+        assertThat(root.resolve("metadata/identity")).doesNotExist();
     }
 
     @Test
@@ -65,6 +90,10 @@ final class ReinstalledNodeTest {
         assertThat(report(configuration)).contains("Surveyed: node 1");
     }
 
+    private String deviceIn(String directory) {
+        return RocksChunkDevice.identify(root.resolve(directory)).orElseThrow().toString();
+    }
+
     private NodeConfiguration edited(String text, String replacement) throws IOException {
         String yaml = Files.readString(root.resolve("node.yaml")).replace(text, replacement);
         return ConfigurationFile.read(Files.writeString(root.resolve("edited.yaml"), yaml));
@@ -72,7 +101,7 @@ final class ReinstalledNodeTest {
 
     private String report(NodeConfiguration node) {
         List<String> report = new ArrayList<>();
-        try (var stopped = new StoppedNode(node, root.resolve("native"), _ -> {})) {
+        try (var stopped = new StoppedNode(node, root.resolve("native"), warnings::add)) {
             new RecoveryStart(List.of(), Optional.empty(), true, true).run(stopped, report::add);
         }
         return report.getFirst();

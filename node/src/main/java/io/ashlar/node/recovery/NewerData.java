@@ -1,0 +1,76 @@
+package io.ashlar.node.recovery;
+
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.common.PgId;
+import io.ashlar.metadata.access.AuditEntry;
+import io.ashlar.metadata.recovery.StoredSplits;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Survey;
+import io.ashlar.node.exit.OperatorException;
+import io.ashlar.replication.service.StoredReplicas;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Refuses a start whose catch-up would overwrite data that a recovery left out (docs/protocol.md,
+ * "Generations").
+ */
+final class NewerData {
+    /** In the rejoin marker: the administrator accepts the loss of that data. */
+    static final String DISCARD = "discard-newer-data";
+
+    private static final String DISCARD_COMMAND = "'ashlar node rejoin --" + DISCARD + "'";
+
+    private NewerData() {}
+
+    /**
+     * @param changes this node's audit log entries that the cluster lacks
+     */
+    static void checkRejoin(
+            List<ChunkDevice> devices, List<AuditEntry> changes, ControlState recovered) {
+        List<PgId> newer =
+                devices.stream().flatMap(device -> groupsOn(device, recovered).stream()).toList();
+        if (!newer.isEmpty() || !changes.isEmpty()) {
+            throw OperatorException.start(
+                    "this node has newer data than the recovered cluster"
+                            + (newer.isEmpty()
+                                    ? ": " + RecoveryReport.changes(changes)
+                                    : ", in " + RecoveryReport.groups(newer))
+                            + "; nothing was changed. To keep that data, stop the other nodes and run 'ashlar recovery start' here;"
+                            + " to lose it, run "
+                            + DISCARD_COMMAND);
+        }
+    }
+
+    /**
+     * After the rejoin, this node can no longer recover the history that such a disk belongs to.
+     *
+     * @param absent the directories of devices that have not failed, but cannot be opened
+     */
+    static void checkNoneIsAbsent(List<Path> absent) {
+        if (!absent.isEmpty()) {
+            throw OperatorException.start(
+                    ("the device in %s is missing, and may have newer data than the recovered cluster;"
+                                    + " nothing was changed. Check and mount its disk, and that of its index; if it is lost for good, run %s")
+                            .formatted(absent.getFirst(), DISCARD_COMMAND));
+        }
+    }
+
+    /** For a device that neither the recovery nor this node's rejoin has seen. */
+    static void checkLateDevice(ChunkDevice device, ControlState recovered) {
+        List<PgId> newer = groupsOn(device, recovered);
+        if (!newer.isEmpty()) {
+            throw OperatorException.start(
+                    ("device %s was missing after the recovery, and has newer data than the cluster, in %s;"
+                                    + " nothing was changed. To keep that data, unmount its disk; to lose it, run %s")
+                            .formatted(device.id(), RecoveryReport.groups(newer), DISCARD_COMMAND));
+        }
+    }
+
+    private static List<PgId> groupsOn(ChunkDevice device, ControlState recovered) {
+        return StoredSplits.splitReplicas(new StoredReplicas(device).logs(), recovered).stream()
+                .filter(recovered.recovery()::lacksWritesOf)
+                .map(Survey.Replica::group)
+                .toList();
+    }
+}
