@@ -79,10 +79,18 @@ final class UnmapIT {
             api.change("PUT", membership(), "");
             lun = api.change("PUT", mapping(), "{}").path("lun").asInt();
             cluster.api(node).volume(volume); // waits for that node's view
-            session =
-                    IscsiSession.login(
-                            SessionOptions.of(cluster.portal(node), cluster.targetName())
-                                    .withInitiatorName(iqn));
+            SessionOptions options =
+                    SessionOptions.of(cluster.portal(node), cluster.targetName())
+                            .withInitiatorName(iqn);
+            // Health is good again a moment before the node ends its last isolation.
+            Waiting.until(
+                    "node " + node + " accepts hosts",
+                    TIMEOUT,
+                    () -> {
+                        IscsiSession.login(options).close();
+                        return true;
+                    });
+            session = IscsiSession.login(options);
             controller = new NvmeController(cluster.nvmePort(node), subsystem(), nqn);
             controller.limitTries(2);
         }
