@@ -213,7 +213,8 @@ class CompressionTest {
     @Test
     @Tag("long")
     void aCorruptBlockFailsADeviceThatNeedsGarbageCollection() throws Exception {
-        DeviceConfig config = config(directory).withCapacityBytes(64 << 20);
+        // The space that a flush of the memtables frees must not suffice for another 16 MiB region.
+        DeviceConfig config = config(directory).withCapacityBytes(58 << 20);
         Images.flip(writeBlobFilePerChunk(config).getFirst(), VALUE_AT);
 
         try (TestDevice device = new TestDevice(withShortTicks(config), true)) {
