@@ -159,25 +159,32 @@ public final class ControlPlaneStart {
         }
     }
 
-    /**
-     * A disk that was missing at the recovery or the rejoin has an export of an earlier generation,
-     * and this node's record does not list its devices.
-     */
+    /** Does for a device that was missing at the recovery or the rejoin what those would have. */
     private void adoptLateDevices() {
-        if (exports.working().stream().allMatch(export -> export.generation() >= generation)) {
+        Optional<ControlState> exported =
+                Optional.of(known).filter(_ -> exportGeneration == generation);
+        if (generation == 0
+                || devices.isEmpty()
+                || exported.filter(state -> lateDevices(state).isEmpty()).isPresent()) {
             return;
         }
-        storedState()
-                .ifPresent(state -> {
-                    NodeRecord self = state.nodes().get(config.node());
-                    List<ChunkDevice> late =
-                            devices.stream()
-                                    .filter(device ->
-                                            self != null && !self.devices().contains(device.id()))
-                                    .toList();
-                    late.forEach(device -> NewerData.checkLateDevice(device, state));
-                    late.forEach(device -> new StoredReplicas(device).adopt(state));
-                });
+        Optional<ControlState> stored = storedState();
+        stored.or(() -> exported)
+                .ifPresent(state ->
+                        lateDevices(state)
+                                .forEach(device -> NewerData.checkLateDevice(device, state)));
+        // Not with an export: if that lacks a split, the split replicas would be dropped.
+        stored.ifPresent(state ->
+                lateDevices(state).forEach(device -> new StoredReplicas(device).adopt(state)));
+    }
+
+    /** Those that this node has not registered, and that have no export of this generation. */
+    private List<ChunkDevice> lateDevices(ControlState state) {
+        NodeRecord self = state.nodes().get(config.node());
+        return devices.stream()
+                .filter(device -> self == null || !self.devices().contains(device.id()))
+                .filter(device -> !exports.hasExport(device.id(), generation))
+                .toList();
     }
 
     private Optional<ControlState> storedState() {

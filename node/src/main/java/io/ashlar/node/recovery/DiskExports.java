@@ -10,6 +10,7 @@ import io.ashlar.node.configuration.NodeConfiguration;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -20,7 +21,10 @@ import java.util.Set;
  *     exports are never replaced
  */
 record DiskExports(ControlState newest, List<OnDisk> working) {
-    record OnDisk(ExportDirectory directory, long generation, Timeline timeline) {}
+    /**
+     * @param device the disk's first
+     */
+    record OnDisk(DeviceId device, ExportDirectory directory, long generation, Timeline timeline) {}
 
     /**
      * @param devices the working ones
@@ -37,18 +41,25 @@ record DiskExports(ControlState newest, List<OnDisk> working) {
             if (StateExport.BY_AGE.compare(export, newest) > 0) {
                 newest = export;
             }
-            if (holdsOneOf(devices, disk)) {
-                working.add(new OnDisk(directory, export.generation(), export.state().timeline()));
-            }
+            Timeline timeline = export.state().timeline();
+            deviceIn(disk)
+                    .filter(devices::contains)
+                    .ifPresent(id ->
+                            working.add(new OnDisk(id, directory, export.generation(), timeline)));
         }
         return new DiskExports(newest.state(), List.copyOf(working));
     }
 
-    private static boolean holdsOneOf(Set<DeviceId> devices, Path disk) {
+    boolean hasExport(DeviceId device, long generation) {
+        return working.stream()
+                .anyMatch(disk -> disk.device.equals(device) && disk.generation == generation);
+    }
+
+    private static Optional<DeviceId> deviceIn(Path disk) {
         try {
-            return RocksChunkDevice.identify(disk).filter(devices::contains).isPresent();
+            return RocksChunkDevice.identify(disk);
         } catch (DeviceException _) {
-            return false; // a disk whose identity is unreadable has failed
+            return Optional.empty(); // a disk whose identity is unreadable has failed
         }
     }
 }

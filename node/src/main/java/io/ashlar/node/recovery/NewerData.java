@@ -50,9 +50,10 @@ final class NewerData {
     static void checkNoneIsAbsent(List<Path> absent) {
         if (!absent.isEmpty()) {
             throw OperatorException.start(
-                    ("the device in %s is missing, and may have newer data than the recovered cluster;"
-                                    + " nothing was changed. Check and mount its disk, and that of its index; if it is lost for good, run %s")
-                            .formatted(absent.getFirst(), DISCARD_COMMAND));
+                    ("a device is missing in each of %s, and may have newer data than the recovered cluster;"
+                                    + " nothing was changed. Check and mount its disk, and that of its index;"
+                                    + " if all of them are lost for good, run %s")
+                            .formatted(absent, DISCARD_COMMAND));
         }
     }
 
@@ -62,7 +63,9 @@ final class NewerData {
         if (!newer.isEmpty()) {
             throw OperatorException.start(
                     ("device %s was missing after the recovery, and has newer data than the cluster, in %s;"
-                                    + " nothing was changed. To keep that data, unmount its disk; to lose it, run %s")
+                                    + " nothing was changed. To keep that data, remove its disk from dataDirectories; if the"
+                                    + " recovered cluster is unused, repeat 'ashlar recovery start' with that disk instead."
+                                    + " To lose it, run %s once the other nodes have rejoined")
                             .formatted(device.id(), RecoveryReport.groups(newer), DISCARD_COMMAND));
         }
     }

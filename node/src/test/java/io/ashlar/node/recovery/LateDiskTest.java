@@ -1,0 +1,160 @@
+package io.ashlar.node.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.chunkstore.Blocks;
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.chunkstore.LogEntry;
+import io.ashlar.chunkstore.StoreOp;
+import io.ashlar.chunkstore.WriteResult;
+import io.ashlar.chunkstore.service.RocksChunkDevice;
+import io.ashlar.common.BlockRange;
+import io.ashlar.common.Sizes;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.files.FileTree;
+import io.ashlar.common.time.BootTimeClock;
+import io.ashlar.metadata.MetadataConfig;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.recovery.RecoveryFiles;
+import io.ashlar.metadata.state.StateExport;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.node.configuration.ConfigurationFile;
+import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.testsupport.FakeMetadata;
+import io.ashlar.testsupport.Fixtures;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A node with two disks was recovered without the one that has the only write. That disk has no
+ * state export.
+ */
+final class LateDiskTest {
+    @TempDir private Path root;
+
+    private NodeConfiguration both;
+    private NodeConfiguration withoutLate;
+    private MetadataFiles files;
+
+    @BeforeEach
+    void recoverWithoutTheDisk() throws IOException {
+        FakeMetadata metadata = new FakeMetadata();
+        Path other;
+        try (OneNode node = new OneNode(root, metadata, 2)) {
+            both = node.configuration;
+            metadata.apply(
+                    new VolumeCommand.CreateVolume(
+                            "db", "default", 4 << 20, 4 << 20, 512, 0, node.self, -1));
+            PgConfig group = metadata.state().placementGroups().get(OneNode.GROUP);
+            int late =
+                    node.record.devices().indexOf(group.members().get(node.self.node()).device());
+            var chunk = metadata.state().volumes().firstEntry().getValue().chunk(0);
+            write(node.devices.get(late), group, new BlockRange(chunk, 0, 1));
+            other = both.dataDirectories().get(1 - late);
+        }
+        String yaml =
+                Files.readString(root.resolve("node.yaml"))
+                        .replace(both.dataDirectories().toString(), List.of(other).toString());
+        withoutLate = ConfigurationFile.read(Files.writeString(root.resolve("one.yaml"), yaml));
+        files = new MetadataFiles(both.metadataDirectory());
+        export(new StateExport(metadata.state(), 0, 2));
+        assertThat(recover(withoutLate, true)).contains("up-to-date replica: 0 of 1");
+    }
+
+    @Test
+    void theDiskIsRefusedAfterTheRecoveredNodeHasRun() throws IOException {
+        start(withoutLate);
+        exportTheLog();
+
+        assertThatThrownBy(() -> start(both)).hasMessageContaining("has newer data");
+
+        start(withoutLate);
+    }
+
+    @Test
+    void theDiskIsRefusedWithoutARaftLog() throws IOException {
+        exportTheLog();
+        FileTree.delete(files.raft());
+
+        assertThatThrownBy(() -> start(both)).hasMessageContaining("has newer data");
+    }
+
+    @Test
+    void aSecondRecoveryKeepsItsData() {
+        assertThatThrownBy(() -> start(both)).hasMessageContaining("ashlar recovery start");
+
+        assertThat(recover(both, false)).contains("is abandoned", "up-to-date replica: 1 of 1");
+
+        start(both);
+    }
+
+    private static void write(ChunkDevice device, PgConfig group, BlockRange range) {
+        var entry = new LogEntry(group.epoch(), 1, LogEntry.Kind.WRITE, range);
+        Blocks data = Blocks.checksummed(Payload.of(new byte[Sizes.BLOCK_BYTES]));
+        var written = new CompletableFuture<WriteResult>();
+        device.write(
+                List.of(
+                        new StoreOp.Append(group.id(), entry, data),
+                        new StoreOp.Committed(group.id(), 1)),
+                Runnable::run,
+                written::complete);
+        assertThat(written).succeedsWithin(Duration.ofSeconds(60)).isEqualTo(WriteResult.DURABLE);
+    }
+
+    /** What the running node would do. */
+    private void exportTheLog() throws IOException {
+        try (var stopped = new StoppedNode(withoutLate, root.resolve("native"), _ -> {})) {
+            export(stopped.survey().log().orElseThrow());
+        }
+    }
+
+    private void export(StateExport export) throws IOException {
+        new ExportDirectory(withoutLate.dataDirectories().getFirst())
+                .write(export, RecoveryFiles.encode(export));
+    }
+
+    private String recover(NodeConfiguration node, boolean acceptsLoss) {
+        List<String> report = new ArrayList<>();
+        try (var stopped = new StoppedNode(node, root.resolve("native"), _ -> {})) {
+            new RecoveryStart(List.of(), Optional.empty(), acceptsLoss, false)
+                    .run(stopped, report::add);
+        }
+        return report.getFirst();
+    }
+
+    private void start(NodeConfiguration node) {
+        var config =
+                new MetadataConfig(
+                        node.node(),
+                        Fixtures.CLUSTER,
+                        files.raft(),
+                        node.addresses().raft().toString(),
+                        List.of(),
+                        false,
+                        new UUID(1, 1),
+                        MetadataConfig.Timing.DEFAULT,
+                        _ -> {},
+                        Optional.empty());
+        List<ChunkDevice> devices = new ArrayList<>();
+        try {
+            for (Path path : node.dataDirectories()) {
+                devices.add(
+                        RocksChunkDevice.open(node.device(path, new BootTimeClock()), _ -> false));
+            }
+            ControlPlaneStart.prepare(System::nanoTime, node, config, devices, List.of());
+        } finally {
+            devices.forEach(ChunkDevice::close);
+        }
+    }
+}
