@@ -182,7 +182,8 @@ final class RefusedWriteTest {
 
     @Test
     void retriesOfACommitPointDoNotPreventAJoinRequest() {
-        FilledCluster data = cluster(1);
+        // Without a spare node, which would replace the paused one.
+        var data = new FilledCluster(new Options.Cluster(3, 1, 3, 1, 1), PgRules.ALL);
         NodeId secondary = secondary(data);
         data.cluster.disksOf(secondary).getFirst().refuseWrites(1, 60 * SECOND);
         data.run(3);
