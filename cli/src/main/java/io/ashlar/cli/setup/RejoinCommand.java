@@ -48,7 +48,7 @@ public final class RejoinCommand implements Runnable {
     @Option(
             names = "--discard-newer-data",
             description =
-                    "Let the cluster overwrite writes that only this node has, because the cluster was recovered without it, or another node was restored from an earlier image.")
+                    "Let the cluster overwrite writes that only this node has, because the cluster was recovered without it, or another node was restored from an earlier image. Also rejoin a recovered cluster although a disk is missing.")
     private boolean discards;
 
     @Override
