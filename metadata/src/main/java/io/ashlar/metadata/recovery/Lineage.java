@@ -1,10 +1,10 @@
 package io.ashlar.metadata.recovery;
 
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.metadata.access.AuditEntry;
-import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Recovery;
@@ -168,7 +168,7 @@ public final class Lineage {
         own.removeAll(shared);
         return !own.isEmpty()
                 && (beganAhead(state.recovery(), other.recovery())
-                        || ranOnUnsurveyedNode(state)
+                        || ranOnUnsurveyedDevice(state)
                         || replicas.stream()
                                 .filter(replica -> own.contains(generationOf(replica)))
                                 .flatMap(replica -> replica.layers().stream())
@@ -200,24 +200,18 @@ public final class Lineage {
     }
 
     /**
-     * Such a node may have writes that no survey shows. A recovery's members have incarnation 0.
+     * Such a device may have writes that no survey shows. A recovery's members have incarnation 0.
      */
-    private boolean ranOnUnsurveyedNode(ControlState state) {
-        long generation = state.recovery().generation();
-        for (NodeRecord node : state.nodes().values()) {
-            boolean hasRun =
-                    state.placementGroups().values().stream()
-                            .map(group -> group.members().get(node.id()))
-                            .anyMatch(member -> member != null && member.incarnation() != 0);
-            if (hasRun
-                    && surveys.stream()
-                            .noneMatch(survey ->
-                                    survey.node().id().equals(node.id())
-                                            && generationOf(survey) >= generation)) {
-                return true;
-            }
-        }
-        return false;
+    private boolean ranOnUnsurveyedDevice(ControlState state) {
+        Set<DeviceId> surveyed =
+                surveys.stream()
+                        .filter(survey -> generationOf(survey) >= state.recovery().generation())
+                        .flatMap(survey -> survey.node().devices().stream())
+                        .collect(Collectors.toSet());
+        return state.placementGroups().values().stream()
+                .flatMap(group -> group.members().values().stream())
+                .anyMatch(
+                        member -> member.incarnation() != 0 && !surveyed.contains(member.device()));
     }
 
     /** Each recovery opens a layer far above the volume's last, and only hosts write to that. */

@@ -6,6 +6,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.access.AuditEntry;
+import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
@@ -13,8 +14,11 @@ import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.state.Survey.Layer;
 import io.ashlar.metadata.state.Survey.Replica;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -96,6 +100,31 @@ class LineageTest {
                     .containsOnlyKeys(new NodeId(1));
             assertThat(state.recovery().held().get(db)).contains(Hold.LOST_WRITES);
         }
+    }
+
+    @Test
+    void aGenerationIsKeptIfADiskThatItUsedIsNotSurveyed() {
+        Member member = cluster.group().members().get(new NodeId(1));
+        var groups = new TreeMap<>(recovered.placementGroups());
+        groups.put(
+                GROUP, groups.get(GROUP).withMembers(new TreeMap<>(Map.of(member.node(), member))));
+        Survey whole = survey(1, recovered.withPlacementGroups(groups), recoveredEpoch + 1, 30, 1);
+        assertThat(lineage(whole, newer).abandoned()).hasSize(1);
+
+        var mounted = new LinkedHashMap<>(whole.node().deviceBytes());
+        mounted.remove(member.device());
+        Survey partial =
+                new Survey(
+                        whole.cluster(),
+                        whole.node().withDeviceBytes(mounted),
+                        "",
+                        whole.log(),
+                        whole.export(),
+                        false,
+                        List.of());
+
+        assertThat(lineage(partial, newer).abandoned()).isEmpty();
+        assertThat(lineage(partial, newer).diverged()).hasSize(1);
     }
 
     @Test
