@@ -170,12 +170,31 @@ public final class ControlPlaneStart {
         }
         Optional<ControlState> stored = storedState();
         stored.or(() -> exported)
-                .ifPresent(state ->
-                        lateDevices(state)
-                                .forEach(device -> NewerData.checkLateDevice(device, state)));
-        // Not with an export: if that lacks a split, the split replicas would be dropped.
-        stored.ifPresent(state ->
-                lateDevices(state).forEach(device -> new StoredReplicas(device).adopt(state)));
+                .ifPresent(state -> {
+                    checkLateDevices(state);
+                    for (ChunkDevice device : lateDevices(state)) {
+                        if (stored.isPresent()) {
+                            new StoredReplicas(device).adopt(state);
+                        } else if (!device.groups().isEmpty()) {
+                            // If the export lacks a split, adopting it would drop the split
+                            // replicas.
+                            throw OperatorException.start(
+                                    "device %s was missing after the recovery, and this node has no Raft log; run 'ashlar node rejoin'"
+                                            .formatted(device.id()));
+                        }
+                    }
+                });
+    }
+
+    private void checkLateDevices(ControlState state) {
+        for (ChunkDevice device : lateDevices(state)) {
+            List<AuditEntry> changes =
+                    exports.directoryOf(device.id())
+                            .flatMap(directory -> directory.newest(state.clusterId()))
+                            .map(export -> Lineage.missingChanges(export.state(), state))
+                            .orElse(List.of());
+            NewerData.checkLateDevice(device, changes, state);
+        }
     }
 
     /** Those that this node has not registered, and that have no export of this generation. */
@@ -306,6 +325,7 @@ public final class ControlPlaneStart {
                         ? List.of()
                         : Lineage.missingChanges(known, recovered);
         NewerData.checkRejoin(devices, changes, recovered);
+        checkLateDevices(recovered);
     }
 
     public MetadataConfig config() {

@@ -55,6 +55,14 @@ record DiskExports(ControlState newest, List<OnDisk> working) {
                 .anyMatch(disk -> disk.device.equals(device) && disk.generation == generation);
     }
 
+    /** Empty if the device has no export, or is not the first of its disk. */
+    Optional<ExportDirectory> directoryOf(DeviceId device) {
+        return working.stream()
+                .filter(disk -> disk.device.equals(device))
+                .map(OnDisk::directory)
+                .findFirst();
+    }
+
     private static Optional<DeviceId> deviceIn(Path disk) {
         try {
             return RocksChunkDevice.identify(disk);

@@ -1,7 +1,9 @@
 package io.ashlar.node.recovery;
 
 import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.common.PgId;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.access.AuditEntry;
 import io.ashlar.metadata.recovery.StoredSplits;
 import io.ashlar.metadata.state.ControlState;
@@ -33,9 +35,7 @@ final class NewerData {
         if (!newer.isEmpty() || !changes.isEmpty()) {
             throw OperatorException.start(
                     "this node has newer data than the recovered cluster"
-                            + (newer.isEmpty()
-                                    ? ": " + RecoveryReport.changes(changes)
-                                    : ", in " + RecoveryReport.groups(newer))
+                            + describe(newer, changes)
                             + "; nothing was changed. To keep that data, stop the other nodes and run 'ashlar recovery start' here;"
                             + " to lose it, run "
                             + DISCARD_COMMAND);
@@ -57,23 +57,42 @@ final class NewerData {
         }
     }
 
-    /** For a device that neither the recovery nor this node's rejoin has seen. */
-    static void checkLateDevice(ChunkDevice device, ControlState recovered) {
+    /**
+     * For a device that neither the recovery nor this node's rejoin has seen.
+     *
+     * @param changes the audit log entries in its state export that the cluster lacks
+     */
+    static void checkLateDevice(
+            ChunkDevice device, List<AuditEntry> changes, ControlState recovered) {
         List<PgId> newer = groupsOn(device, recovered);
-        if (!newer.isEmpty()) {
+        if (!newer.isEmpty() || !changes.isEmpty()) {
             throw OperatorException.start(
-                    ("device %s was missing after the recovery, and has newer data than the cluster, in %s;"
+                    ("device %s was missing after the recovery, and has newer data than the cluster%s;"
                                     + " nothing was changed. To keep that data, remove its disk from dataDirectories; if the"
-                                    + " recovered cluster is unused, repeat 'ashlar recovery start' with that disk instead."
+                                    + " recovered cluster is unused, repeat 'ashlar recovery start' with that disk instead,"
+                                    + " and give --backup the newest export in the disk's directory control-state."
                                     + " To lose it, run %s once the other nodes have rejoined")
-                            .formatted(device.id(), RecoveryReport.groups(newer), DISCARD_COMMAND));
+                            .formatted(device.id(), describe(newer, changes), DISCARD_COMMAND));
         }
     }
 
+    private static String describe(List<PgId> newer, List<AuditEntry> changes) {
+        return newer.isEmpty()
+                ? ": " + RecoveryReport.changes(changes)
+                : ", in " + RecoveryReport.groups(newer);
+    }
+
     private static List<PgId> groupsOn(ChunkDevice device, ControlState recovered) {
-        return StoredSplits.splitReplicas(new StoredReplicas(device).logs(), recovered).stream()
-                .filter(recovered.recovery()::lacksWritesOf)
-                .map(Survey.Replica::group)
-                .toList();
+        try {
+            return StoredSplits.splitReplicas(new StoredReplicas(device).logs(), recovered).stream()
+                    .filter(recovered.recovery()::lacksWritesOf)
+                    .map(Survey.Replica::group)
+                    .toList();
+        } catch (DeviceException | WireFormatException e) {
+            throw OperatorException.start(
+                    "device %s cannot be checked for newer data: %s. To start this node, remove that disk from dataDirectories"
+                            .formatted(device.id(), e.getMessage()),
+                    e);
+        }
     }
 }

@@ -15,12 +15,15 @@ import io.ashlar.common.data.Payload;
 import io.ashlar.common.files.FileTree;
 import io.ashlar.common.time.BootTimeClock;
 import io.ashlar.metadata.MetadataConfig;
+import io.ashlar.metadata.access.AuditEntry;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.recovery.RecoveryFiles;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.node.configuration.ConfigurationFile;
 import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.exit.OperatorException;
 import io.ashlar.testsupport.FakeMetadata;
 import io.ashlar.testsupport.Fixtures;
 import java.io.IOException;
@@ -38,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A node with two disks was recovered without the one that has the only write. That disk has no
- * state export.
+ * state export, unless a test adds one.
  */
 final class LateDiskTest {
     @TempDir private Path root;
@@ -46,6 +49,8 @@ final class LateDiskTest {
     private NodeConfiguration both;
     private NodeConfiguration withoutLate;
     private MetadataFiles files;
+    private Path lateDisk;
+    private ControlState before;
 
     @BeforeEach
     void recoverWithoutTheDisk() throws IOException {
@@ -61,6 +66,7 @@ final class LateDiskTest {
                     node.record.devices().indexOf(group.members().get(node.self.node()).device());
             var chunk = metadata.state().volumes().firstEntry().getValue().chunk(0);
             write(node.devices.get(late), group, new BlockRange(chunk, 0, 1));
+            lateDisk = both.dataDirectories().get(late);
             other = both.dataDirectories().get(1 - late);
         }
         String yaml =
@@ -68,8 +74,10 @@ final class LateDiskTest {
                         .replace(both.dataDirectories().toString(), List.of(other).toString());
         withoutLate = ConfigurationFile.read(Files.writeString(root.resolve("one.yaml"), yaml));
         files = new MetadataFiles(both.metadataDirectory());
-        export(new StateExport(metadata.state(), 0, 2));
-        assertThat(recover(withoutLate, true)).contains("up-to-date replica: 0 of 1");
+        before = metadata.state();
+        export(other, new StateExport(before, 0, 2));
+        assertThat(recover(withoutLate, Optional.empty(), true))
+                .contains("up-to-date replica: 0 of 1");
     }
 
     @Test
@@ -94,41 +102,97 @@ final class LateDiskTest {
     void aSecondRecoveryKeepsItsData() {
         assertThatThrownBy(() -> start(both)).hasMessageContaining("ashlar recovery start");
 
-        assertThat(recover(both, false)).contains("is abandoned", "up-to-date replica: 1 of 1");
+        assertThat(recover(both, Optional.empty(), false))
+                .contains("is abandoned", "up-to-date replica: 1 of 1");
 
         start(both);
+    }
+
+    @Test
+    void afterTheNodeHasRunASecondRecoveryNeedsTheDisksExport() throws IOException {
+        export(lateDisk, new StateExport(before, 0, 2));
+        exportTheLog();
+        assertThatThrownBy(() -> start(both)).hasMessageContaining("--backup");
+        Path export = lateDisk.resolve("control-state/0-" + before.index() + ".backup");
+
+        assertThat(recover(both, Optional.of(export), false))
+                .contains("is abandoned", "up-to-date replica: 1 of 1");
+
+        start(both);
+    }
+
+    @Test
+    void aDiskWithoutNewerWritesIsRefusedForChangesInItsExport() throws IOException {
+        changeTheDisk(new StoreOp.DropGroup(OneNode.GROUP));
+        export(lateDisk, new StateExport(before, 0, 2));
+        start(both);
+
+        var entry = new AuditEntry(before.index() + 1, 0, both.node(), "", "", "revoke", "", "");
+        ControlState later =
+                before.at(entry.index()).withAdministration(before.administration().with(entry));
+        export(lateDisk, new StateExport(later, 0, 2));
+
+        assertThatThrownBy(() -> start(both)).hasMessageContaining("the change 'revoke'");
+    }
+
+    @Test
+    void aDiskWithOlderReplicasNeedsARaftLog() throws IOException {
+        changeTheDisk(
+                new StoreOp.ReplaceLog(OneNode.GROUP, List.of()),
+                new StoreOp.Committed(OneNode.GROUP, 0));
+        start(both);
+        exportTheLog();
+        FileTree.delete(files.raft());
+
+        assertThatThrownBy(() -> start(both)).hasMessageContaining("run 'ashlar node rejoin'");
+    }
+
+    @Test
+    void anUnreadableDiskIsRefusedWithARemedyThatNeedsNoRunningNode() {
+        changeTheDisk(new StoreOp.PutState(OneNode.GROUP, Payload.of(new byte[] {-1})));
+
+        assertThatThrownBy(() -> start(both))
+                .isInstanceOf(OperatorException.class)
+                .hasMessageContaining("dataDirectories");
+    }
+
+    private void changeTheDisk(StoreOp... ops) {
+        try (var device =
+                RocksChunkDevice.open(both.device(lateDisk, new BootTimeClock()), _ -> false)) {
+            write(device, ops);
+        }
     }
 
     private static void write(ChunkDevice device, PgConfig group, BlockRange range) {
         var entry = new LogEntry(group.epoch(), 1, LogEntry.Kind.WRITE, range);
         Blocks data = Blocks.checksummed(Payload.of(new byte[Sizes.BLOCK_BYTES]));
+        write(
+                device,
+                new StoreOp.Append(group.id(), entry, data),
+                new StoreOp.Committed(group.id(), 1));
+    }
+
+    private static void write(ChunkDevice device, StoreOp... ops) {
         var written = new CompletableFuture<WriteResult>();
-        device.write(
-                List.of(
-                        new StoreOp.Append(group.id(), entry, data),
-                        new StoreOp.Committed(group.id(), 1)),
-                Runnable::run,
-                written::complete);
+        device.write(List.of(ops), Runnable::run, written::complete);
         assertThat(written).succeedsWithin(Duration.ofSeconds(60)).isEqualTo(WriteResult.DURABLE);
     }
 
     /** What the running node would do. */
     private void exportTheLog() throws IOException {
         try (var stopped = new StoppedNode(withoutLate, root.resolve("native"), _ -> {})) {
-            export(stopped.survey().log().orElseThrow());
+            export(withoutLate.dataDirectories().getFirst(), stopped.survey().log().orElseThrow());
         }
     }
 
-    private void export(StateExport export) throws IOException {
-        new ExportDirectory(withoutLate.dataDirectories().getFirst())
-                .write(export, RecoveryFiles.encode(export));
+    private static void export(Path disk, StateExport export) throws IOException {
+        new ExportDirectory(disk).write(export, RecoveryFiles.encode(export));
     }
 
-    private String recover(NodeConfiguration node, boolean acceptsLoss) {
+    private String recover(NodeConfiguration node, Optional<Path> export, boolean acceptsLoss) {
         List<String> report = new ArrayList<>();
         try (var stopped = new StoppedNode(node, root.resolve("native"), _ -> {})) {
-            new RecoveryStart(List.of(), Optional.empty(), acceptsLoss, false)
-                    .run(stopped, report::add);
+            new RecoveryStart(List.of(), export, acceptsLoss, false).run(stopped, report::add);
         }
         return report.getFirst();
     }

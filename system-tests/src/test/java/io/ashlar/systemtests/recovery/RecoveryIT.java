@@ -394,11 +394,7 @@ final class RecoveryIT {
     void newerDataOnADiskThatWasUnmountedDuringTheRejoinIsNotOverwritten() throws Exception {
         site.found(false);
         byte[] db = site.create("db", 16);
-        site.write("db", db);
-        byte[] old = db.clone();
-        site.kill(1);
-        site.write("db", db);
-        site.kill(2, 3);
+        byte[] old = stopAllWithNode1Stale(db);
         site.follow(LOST_MAJORITY);
         site.run(2, "mv disk unmounted && mkdir disk").orThrow();
 
@@ -432,11 +428,7 @@ final class RecoveryIT {
     void aStaleSurvivorNeverOverwritesNewerData() throws Exception {
         site.found(false);
         byte[] db = site.create("db", 32);
-        site.write("db", db);
-        byte[] old = db.clone();
-        site.kill(1);
-        site.write("db", db);
-        site.kill(2, 3);
+        byte[] old = stopAllWithNode1Stale(db);
 
         // Node 1 has the state in which it is no member, but not the data.
         site.run(1, "cp ../machine2/disk/control-state/*.backup disk/control-state").orThrow();
@@ -454,5 +446,15 @@ final class RecoveryIT {
         site.verify("db", db);
         site.kill(2);
         site.verify("db", db);
+    }
+
+    /** Writes the volume twice, and returns the first contents, which node 1 still has. */
+    private byte[] stopAllWithNode1Stale(byte[] db) throws Exception {
+        site.write("db", db);
+        byte[] old = db.clone();
+        site.kill(1);
+        site.write("db", db);
+        site.kill(2, 3);
+        return old;
     }
 }
