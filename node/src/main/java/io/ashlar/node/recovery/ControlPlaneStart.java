@@ -58,6 +58,7 @@ public final class ControlPlaneStart {
     private final ControlPlaneRepair repair;
     private final GenerationGuard guard;
     private final HistoryCheck history;
+    private final NewerData newerData;
     private final Set<Voter> peers = new LinkedHashSet<>();
 
     /** The newest export on this node's data disks, or the initial state. */
@@ -121,6 +122,7 @@ public final class ControlPlaneStart {
         peers.removeIf(peer -> peer.node().equals(config.node()));
         this.guard = new GenerationGuard(files, repair, peers);
         this.history = new HistoryCheck(config.node(), repair, exports);
+        this.newerData = new NewerData(node);
     }
 
     private Set<DeviceId> deviceIds() {
@@ -193,7 +195,7 @@ public final class ControlPlaneStart {
                             .flatMap(directory -> directory.newest(state.clusterId()))
                             .map(export -> Lineage.missingChanges(export.state(), state))
                             .orElse(List.of());
-            NewerData.checkLateDevice(device, changes, state);
+            newerData.checkLateDevice(device, changes, state);
         }
     }
 
@@ -324,7 +326,7 @@ public final class ControlPlaneStart {
                 exportGeneration == generation
                         ? List.of()
                         : Lineage.missingChanges(known, recovered);
-        NewerData.checkRejoin(devices, changes, recovered);
+        newerData.checkRejoin(devices, changes, recovered);
         checkLateDevices(recovered);
     }
 

@@ -63,7 +63,7 @@ record DiskExports(ControlState newest, List<OnDisk> working) {
                 .findFirst();
     }
 
-    private static Optional<DeviceId> deviceIn(Path disk) {
+    static Optional<DeviceId> deviceIn(Path disk) {
         try {
             return RocksChunkDevice.identify(disk);
         } catch (DeviceException _) {

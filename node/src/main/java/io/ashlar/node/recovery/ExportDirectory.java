@@ -53,11 +53,13 @@ final class ExportDirectory {
                 .max(StateExport.BY_AGE);
     }
 
+    Path fileOf(StateExport export) {
+        return directory.resolve(export.generation() + "-" + export.state().index() + ".backup");
+    }
+
     void write(StateExport export, byte[] encoded) throws IOException {
         create();
-        Path file =
-                directory.resolve(export.generation() + "-" + export.state().index() + ".backup");
-        DurableFile.write(file, encoded, DurableFile.PRIVATE);
+        DurableFile.write(fileOf(export), encoded, DurableFile.PRIVATE);
         Files.deleteIfExists(directory.resolve(OUTDATED));
         int kept = 0;
         for (Stored stored : newestFirst()) {

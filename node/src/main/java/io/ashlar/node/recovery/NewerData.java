@@ -8,10 +8,12 @@ import io.ashlar.metadata.access.AuditEntry;
 import io.ashlar.metadata.recovery.StoredSplits;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Survey;
+import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.exit.OperatorException;
 import io.ashlar.replication.service.StoredReplicas;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Refuses a start whose catch-up would overwrite data that a recovery left out (docs/protocol.md,
@@ -23,13 +25,18 @@ final class NewerData {
 
     private static final String DISCARD_COMMAND = "'ashlar node rejoin --" + DISCARD + "'";
 
-    private NewerData() {}
+    private static final String LEAVE_OUT = "unmount its disk, or remove it from dataDirectories";
+
+    private final NodeConfiguration node;
+
+    NewerData(NodeConfiguration node) {
+        this.node = node;
+    }
 
     /**
      * @param changes this node's audit log entries that the cluster lacks
      */
-    static void checkRejoin(
-            List<ChunkDevice> devices, List<AuditEntry> changes, ControlState recovered) {
+    void checkRejoin(List<ChunkDevice> devices, List<AuditEntry> changes, ControlState recovered) {
         List<PgId> newer =
                 devices.stream().flatMap(device -> groupsOn(device, recovered).stream()).toList();
         if (!newer.isEmpty() || !changes.isEmpty()) {
@@ -62,17 +69,20 @@ final class NewerData {
      *
      * @param changes the audit log entries in its state export that the cluster lacks
      */
-    static void checkLateDevice(
-            ChunkDevice device, List<AuditEntry> changes, ControlState recovered) {
+    void checkLateDevice(ChunkDevice device, List<AuditEntry> changes, ControlState recovered) {
         List<PgId> newer = groupsOn(device, recovered);
         if (!newer.isEmpty() || !changes.isEmpty()) {
             throw OperatorException.start(
                     ("device %s was missing after the recovery, and has newer data than the cluster%s;"
-                                    + " nothing was changed. To keep that data, remove its disk from dataDirectories; if the"
+                                    + " nothing was changed. To keep that data, %s; if the"
                                     + " recovered cluster is unused, repeat 'ashlar recovery start' with that disk instead,"
                                     + " and give --backup the newest export in the disk's directory control-state."
                                     + " To lose it, run %s once the other nodes have rejoined")
-                            .formatted(device.id(), describe(newer, changes), DISCARD_COMMAND));
+                            .formatted(
+                                    name(device),
+                                    describe(newer, changes),
+                                    LEAVE_OUT,
+                                    DISCARD_COMMAND));
         }
     }
 
@@ -82,7 +92,15 @@ final class NewerData {
                 : ", in " + RecoveryReport.groups(newer);
     }
 
-    private static List<PgId> groupsOn(ChunkDevice device, ControlState recovered) {
+    private String name(ChunkDevice device) {
+        return node.deviceDirectories().stream()
+                .filter(path -> DiskExports.deviceIn(path).equals(Optional.of(device.id())))
+                .findFirst()
+                .map(path -> device.id() + " in " + path)
+                .orElse(device.id().toString());
+    }
+
+    private List<PgId> groupsOn(ChunkDevice device, ControlState recovered) {
         try {
             return StoredSplits.splitReplicas(new StoredReplicas(device).logs(), recovered).stream()
                     .filter(recovered.recovery()::lacksWritesOf)
@@ -90,8 +108,8 @@ final class NewerData {
                     .toList();
         } catch (DeviceException | WireFormatException e) {
             throw OperatorException.start(
-                    "device %s cannot be checked for newer data: %s. To start this node, remove that disk from dataDirectories"
-                            .formatted(device.id(), e.getMessage()),
+                    "device %s cannot be checked for newer data: %s. To start this node, %s"
+                            .formatted(name(device), e.getMessage(), LEAVE_OUT),
                     e);
         }
     }

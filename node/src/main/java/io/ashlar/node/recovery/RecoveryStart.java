@@ -59,6 +59,10 @@ public record RecoveryStart(
         RecoveryPlan plan = new RecoveryPlan(lineage, WallClock.system().millis());
         refuseRunningNodes(plan.state(), own.node().id());
         out.accept(RecoveryReport.of(lineage, plan));
+        Optional<String> lostChanges = FormerExport.changesMissingIn(plan.state(), node.exports());
+        if (acceptsLoss) {
+            lostChanges.ifPresent(out);
+        }
         if (!acceptsLoss && !(lineage.diverged().isEmpty() && lineage.divergedNodes().isEmpty())) {
             throw OperatorException.start(
                     "an earlier recovery left out changes or writes of "
@@ -66,6 +70,11 @@ public record RecoveryStart(
                             + ", and the two histories cannot be merged; to keep those, run this on"
                             + " a node that has them, without the surveys of the recovered nodes;"
                             + " to lose them, add --accept-data-loss");
+        }
+        if (lostChanges.isPresent() && !acceptsLoss) {
+            throw OperatorException.start(
+                    lostChanges.get()
+                            + "; to keep that, give this file to --backup; to lose it, add --accept-data-loss");
         }
         if (!plan.keptGroups().isEmpty() && !acceptsLoss) {
             throw OperatorException.start(

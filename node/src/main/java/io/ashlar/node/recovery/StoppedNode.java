@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** A node's directories and devices, locked and open, while the node does not run. */
 public final class StoppedNode implements AutoCloseable {
@@ -106,6 +107,17 @@ public final class StoppedNode implements AutoCloseable {
                 export,
                 export.filter(this::isOutdated).isPresent(),
                 replicas);
+    }
+
+    /** Describes the administrative changes on these disks that a survey would hide. */
+    public Optional<String> unsurveyedChanges() {
+        DiskExports exports = exports();
+        return FormerExport.changesMissingIn(exports.newest(), exports);
+    }
+
+    DiskExports exports() {
+        return DiskExports.read(
+                configuration, devices.stream().map(ChunkDevice::id).collect(Collectors.toSet()));
     }
 
     /** One disk that has this export, and no sign of a later state, is enough. */

@@ -45,6 +45,11 @@ public final class RecoveryMain {
                         System.err::println)) {
             if (arguments[2].equals("survey")) {
                 write(Path.of(options.getFirst()), node.survey());
+                node.unsurveyedChanges()
+                        .map(changes ->
+                                changes
+                                        + "; the survey leaves it out, so copy that file too, and give it to 'ashlar recovery start --backup'")
+                        .ifPresent(System.err::println);
             } else {
                 new RecoveryStart(
                                 paths(options, "--survey="),

@@ -85,7 +85,8 @@ final class LateDiskTest {
         start(withoutLate);
         exportTheLog();
 
-        assertThatThrownBy(() -> start(both)).hasMessageContaining("has newer data");
+        assertThatThrownBy(() -> start(both))
+                .hasMessageContainingAll("has newer data", lateDisk.toString());
 
         start(withoutLate);
     }
@@ -127,12 +128,47 @@ final class LateDiskTest {
         export(lateDisk, new StateExport(before, 0, 2));
         start(both);
 
-        var entry = new AuditEntry(before.index() + 1, 0, both.node(), "", "", "revoke", "", "");
-        ControlState later =
-                before.at(entry.index()).withAdministration(before.administration().with(entry));
-        export(lateDisk, new StateExport(later, 0, 2));
+        exportALaterChange();
 
         assertThatThrownBy(() -> start(both)).hasMessageContaining("the change 'revoke'");
+    }
+
+    @Test
+    void aSecondRecoveryDoesNotDropTheChangesInTheDisksExport() throws IOException {
+        changeTheDisk(new StoreOp.DropGroup(OneNode.GROUP));
+        Path export = exportALaterChange();
+        exportTheLog();
+
+        assertThatThrownBy(() -> recover(both, Optional.empty(), false))
+                .hasMessageContainingAll("the change 'revoke'", export.toString(), "--backup");
+        try (var stopped = new StoppedNode(both, root.resolve("native"), _ -> {})) {
+            assertThat(stopped.unsurveyedChanges().orElseThrow()).contains(export.toString());
+        }
+
+        recover(both, Optional.of(export), false);
+        try (var stopped = new StoppedNode(both, root.resolve("native"), _ -> {})) {
+            assertThat(stopped.survey().log().orElseThrow().state().administration().audit())
+                    .extracting(AuditEntry::action)
+                    .contains("revoke");
+        }
+    }
+
+    @Test
+    void theReportNamesTheChangesThatAreGivenUp() throws IOException {
+        changeTheDisk(new StoreOp.DropGroup(OneNode.GROUP));
+        exportALaterChange();
+        exportTheLog();
+
+        assertThat(recover(both, Optional.empty(), true)).contains("the change 'revoke'");
+    }
+
+    @Test
+    void anOlderExportWithoutOtherChangesIsNotNeeded() throws IOException {
+        changeTheDisk(new StoreOp.DropGroup(OneNode.GROUP));
+        export(lateDisk, new StateExport(before, 0, 2));
+        exportTheLog();
+
+        assertThat(recover(both, Optional.empty(), false)).doesNotContain("--backup");
     }
 
     @Test
@@ -153,7 +189,15 @@ final class LateDiskTest {
 
         assertThatThrownBy(() -> start(both))
                 .isInstanceOf(OperatorException.class)
-                .hasMessageContaining("dataDirectories");
+                .hasMessageContainingAll(lateDisk.toString(), "unmount", "dataDirectories");
+    }
+
+    private Path exportALaterChange() throws IOException {
+        var entry = new AuditEntry(before.index() + 1, 0, both.node(), "", "", "revoke", "", "");
+        ControlState later =
+                before.at(entry.index()).withAdministration(before.administration().with(entry));
+        export(lateDisk, new StateExport(later, 0, 2));
+        return lateDisk.resolve("control-state/0-" + later.index() + ".backup");
     }
 
     private void changeTheDisk(StoreOp... ops) {
@@ -194,7 +238,7 @@ final class LateDiskTest {
         try (var stopped = new StoppedNode(node, root.resolve("native"), _ -> {})) {
             new RecoveryStart(List.of(), export, acceptsLoss, false).run(stopped, report::add);
         }
-        return report.getFirst();
+        return String.join("\n", report);
     }
 
     private void start(NodeConfiguration node) {
