@@ -399,11 +399,18 @@ final class Site {
                 .isEqualTo(MessageDigest.getInstance("SHA-256").digest(contents));
     }
 
-    /** Whether a host finds a volume at its LUN now. */
+    /** Whether a host finds a volume at its LUN, as soon as the node accepts logins. */
     boolean isServed(String volume) throws Exception {
         ScsiCommand command = ScsiCommand.readCapacity16(lunOf(volume));
         String target = get(anyNode(), "/v1/status").path("target").asString();
         SessionOptions options = SessionOptions.of(machines.port(anyNode(), 3260), target);
+        Waiting.until(
+                "the node accepts a login",
+                Machines.TIMEOUT,
+                () -> {
+                    IscsiSession.login(options).close();
+                    return true;
+                });
         try (IscsiSession session = IscsiSession.login(options)) {
             ScsiResult result = session.execute(command, Machines.TIMEOUT);
             while (!result.isGood() && result.senseKey() == ScsiResult.UNIT_ATTENTION) {
