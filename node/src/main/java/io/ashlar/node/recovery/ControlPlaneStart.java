@@ -173,7 +173,7 @@ public final class ControlPlaneStart {
         Optional<ControlState> stored = storedState();
         stored.or(() -> exported)
                 .ifPresent(state -> {
-                    checkLateDevices(state);
+                    checkLateDevices(lateDevices(state), state);
                     for (ChunkDevice device : lateDevices(state)) {
                         if (stored.isPresent()) {
                             new StoredReplicas(device).adopt(state);
@@ -188,8 +188,8 @@ public final class ControlPlaneStart {
                 });
     }
 
-    private void checkLateDevices(ControlState state) {
-        for (ChunkDevice device : lateDevices(state)) {
+    private void checkLateDevices(List<ChunkDevice> late, ControlState state) {
+        for (ChunkDevice device : late) {
             List<AuditEntry> changes =
                     exports.directoryOf(device.id())
                             .flatMap(directory -> directory.newest(state.clusterId()))
@@ -202,8 +202,13 @@ public final class ControlPlaneStart {
     /** Those that this node has not registered, and that have no export of this generation. */
     private List<ChunkDevice> lateDevices(ControlState state) {
         NodeRecord self = state.nodes().get(config.node());
-        return devices.stream()
+        return devicesWithoutExport().stream()
                 .filter(device -> self == null || !self.devices().contains(device.id()))
+                .toList();
+    }
+
+    private List<ChunkDevice> devicesWithoutExport() {
+        return devices.stream()
                 .filter(device -> !exports.hasExport(device.id(), generation))
                 .toList();
     }
@@ -327,7 +332,8 @@ public final class ControlPlaneStart {
                         ? List.of()
                         : Lineage.missingChanges(known, recovered);
         newerData.checkRejoin(devices, changes, recovered);
-        checkLateDevices(recovered);
+        // A recovery registers every surveyed device, but reads only one export of each node.
+        checkLateDevices(devicesWithoutExport(), recovered);
     }
 
     public MetadataConfig config() {

@@ -11,6 +11,7 @@ import io.ashlar.metadata.state.Survey;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.exit.OperatorException;
 import io.ashlar.replication.service.StoredReplicas;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -24,8 +25,6 @@ final class NewerData {
     static final String DISCARD = "discard-newer-data";
 
     private static final String DISCARD_COMMAND = "'ashlar node rejoin --" + DISCARD + "'";
-
-    private static final String LEAVE_OUT = "unmount its disk, or remove it from dataDirectories";
 
     private final NodeConfiguration node;
 
@@ -81,7 +80,7 @@ final class NewerData {
                             .formatted(
                                     name(device),
                                     describe(newer, changes),
-                                    LEAVE_OUT,
+                                    howToLeaveOut(),
                                     DISCARD_COMMAND));
         }
     }
@@ -90,6 +89,13 @@ final class NewerData {
         return newer.isEmpty()
                 ? ": " + RecoveryReport.changes(changes)
                 : ", in " + RecoveryReport.groups(newer);
+    }
+
+    /** A rejoin refuses a configured disk that is not mounted. */
+    private String howToLeaveOut() {
+        return Files.exists(new MetadataFiles(node.metadataDirectory()).rejoinMarker())
+                ? "remove its disk from dataDirectories"
+                : "remove its disk from dataDirectories, or unmount it and set noauto in /etc/fstab";
     }
 
     private String name(ChunkDevice device) {
@@ -109,7 +115,7 @@ final class NewerData {
         } catch (DeviceException | WireFormatException e) {
             throw OperatorException.start(
                     "device %s cannot be checked for newer data: %s. To start this node, %s"
-                            .formatted(name(device), e.getMessage(), LEAVE_OUT),
+                            .formatted(name(device), e.getMessage(), howToLeaveOut()),
                     e);
         }
     }

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -26,7 +27,10 @@ final class RecoveryReport {
 
     private RecoveryReport() {}
 
-    static String of(Lineage lineage, RecoveryPlan plan) {
+    /**
+     * @param formerExport describes what the export of a disk that missed a recovery may lose
+     */
+    static String of(Lineage lineage, RecoveryPlan plan, Optional<String> formerExport) {
         SavedState saved = lineage.saved();
         List<Survey> surveys = lineage.surveys();
         ControlState state = plan.state();
@@ -59,9 +63,10 @@ final class RecoveryReport {
                 "  - changes after "
                         + time
                         + " to volumes, snapshots, mappings, reservations, keys and tokens"
-                        + (plan.isOutdated()
+                        + (plan.isOutdated() || formerExport.isPresent()
                                 ? "; this state is probably not the latest"
                                 : "; the disks show no sign of any"));
+        formerExport.ifPresent(text -> lines.add("  - earlier changes: " + text));
         if (!plan.absentNodes().isEmpty()) {
             lines.add(
                     "  - writes that only "

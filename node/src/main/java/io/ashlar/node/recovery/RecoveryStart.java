@@ -58,10 +58,16 @@ public record RecoveryStart(
         refuseOtherHistories(lineage.saved(), all);
         RecoveryPlan plan = new RecoveryPlan(lineage, WallClock.system().millis());
         refuseRunningNodes(plan.state(), own.node().id());
-        out.accept(RecoveryReport.of(lineage, plan));
-        Optional<String> lostChanges = FormerExport.changesMissingIn(plan.state(), node.exports());
-        if (acceptsLoss) {
-            lostChanges.ifPresent(out);
+        DiskExports exports = node.exports();
+        Optional<String> lostChanges = FormerExport.changesMissingIn(plan.state(), exports);
+        out.accept(
+                RecoveryReport.of(
+                        lineage, plan, lostChanges.or(() -> FormerExport.damageOn(exports))));
+        if (lostChanges.isPresent() && !acceptsLoss && lineage.diverged().isEmpty()) {
+            throw OperatorException.start(
+                    lostChanges.get()
+                            + "; if the recovered cluster is unused, give this file to --backup;"
+                            + " otherwise copy the disks, add --accept-data-loss, and repeat the changes by hand");
         }
         if (!acceptsLoss && !(lineage.diverged().isEmpty() && lineage.divergedNodes().isEmpty())) {
             throw OperatorException.start(
@@ -69,12 +75,9 @@ public record RecoveryStart(
                             + RecoveryReport.otherHistory(lineage)
                             + ", and the two histories cannot be merged; to keep those, run this on"
                             + " a node that has them, without the surveys of the recovered nodes;"
+                            + " if they are on a disk that returned late, and the recovered cluster is unused,"
+                            + " give --backup the newest export in that disk's directory control-state;"
                             + " to lose them, add --accept-data-loss");
-        }
-        if (lostChanges.isPresent() && !acceptsLoss) {
-            throw OperatorException.start(
-                    lostChanges.get()
-                            + "; to keep that, give this file to --backup; to lose it, add --accept-data-loss");
         }
         if (!plan.keptGroups().isEmpty() && !acceptsLoss) {
             throw OperatorException.start(

@@ -17,6 +17,7 @@ import io.ashlar.common.time.BootTimeClock;
 import io.ashlar.metadata.MetadataConfig;
 import io.ashlar.metadata.access.AuditEntry;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
@@ -25,7 +26,6 @@ import io.ashlar.node.configuration.ConfigurationFile;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.exit.OperatorException;
 import io.ashlar.testsupport.FakeMetadata;
-import io.ashlar.testsupport.Fixtures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -159,7 +158,81 @@ final class LateDiskTest {
         exportALaterChange();
         exportTheLog();
 
-        assertThat(recover(both, Optional.empty(), true)).contains("the change 'revoke'");
+        assertThat(recover(both, Optional.empty(), true))
+                .containsSubsequence("What will be lost", "the change 'revoke'", "Volumes served")
+                .doesNotContain("no sign of any");
+    }
+
+    @Test
+    void theRefusalNamesTheExportIfTheDiskAlsoHasNewerWrites() throws IOException {
+        Path export = exportALaterChange();
+        exportTheLog();
+
+        assertThatThrownBy(() -> recover(both, Optional.empty(), false))
+                .hasMessageContainingAll(export.toString(), "--backup", "is unused");
+
+        assertThat(recover(both, Optional.of(export), false))
+                .contains("up-to-date replica: 1 of 1");
+    }
+
+    @Test
+    void theRefusalForNewerWritesAloneMentionsTheExport() throws IOException {
+        export(lateDisk, new StateExport(before, 0, 2));
+        exportTheLog();
+
+        assertThatThrownBy(() -> recover(both, Optional.empty(), false))
+                .hasMessageContaining("--backup");
+    }
+
+    @Test
+    void theReportMentionsADamagedExport() throws IOException {
+        changeTheDisk(new StoreOp.DropGroup(OneNode.GROUP));
+        export(lateDisk, new StateExport(before, 0, 2));
+        Files.write(exportALaterChange(), new byte[100]);
+        exportTheLog();
+
+        assertThat(recover(both, Optional.empty(), false))
+                .contains(lateDisk.toString(), "is damaged")
+                .doesNotContain("no sign of any");
+    }
+
+    @Test
+    void aRejoinIsRefusedForChangesThatTheSurveyLeftOut() throws IOException {
+        changeTheDisk(new StoreOp.DropGroup(OneNode.GROUP));
+        exportALaterChange();
+        exportTheLog();
+
+        try (var leader = new SecondNode(root, both)) {
+            assertThatThrownBy(() -> rejoin(both, leader))
+                    .hasMessageContainingAll("the change 'revoke'", lateDisk.toString());
+        }
+    }
+
+    @Test
+    void aRejoinAcceptsASurveyedDiskWithoutOtherChanges() throws IOException {
+        changeTheDisk(new StoreOp.DropGroup(OneNode.GROUP));
+        export(lateDisk, new StateExport(before, 0, 2));
+        exportTheLog();
+
+        try (var leader = new SecondNode(root, both)) {
+            rejoin(both, leader);
+        }
+
+        assertThat(files.raft()).doesNotExist();
+    }
+
+    @Test
+    void aRejoinDoesNotSuggestUnmountingWhichItWouldRefuse() throws IOException {
+        exportTheLog();
+
+        try (var leader = new SecondNode(root, withoutLate)) {
+            changeTheDisk(new StoreOp.PutState(OneNode.GROUP, Payload.of(new byte[] {-1})));
+            assertThatThrownBy(() -> rejoin(both, leader))
+                    .hasMessageContaining("dataDirectories")
+                    .hasMessageNotContaining("unmount");
+
+            rejoin(withoutLate, leader);
+        }
     }
 
     @Test
@@ -241,19 +314,17 @@ final class LateDiskTest {
         return String.join("\n", report);
     }
 
+    private void rejoin(NodeConfiguration node, SecondNode leader) throws IOException {
+        Files.write(files.rejoinMarker(), new byte[0]);
+        start(node, leader.voters());
+    }
+
     private void start(NodeConfiguration node) {
-        var config =
-                new MetadataConfig(
-                        node.node(),
-                        Fixtures.CLUSTER,
-                        files.raft(),
-                        node.addresses().raft().toString(),
-                        List.of(),
-                        false,
-                        new UUID(1, 1),
-                        MetadataConfig.Timing.DEFAULT,
-                        _ -> {},
-                        Optional.empty());
+        start(node, List.of());
+    }
+
+    private void start(NodeConfiguration node, List<Voter> voters) {
+        MetadataConfig config = SecondNode.configOf(node, voters);
         List<ChunkDevice> devices = new ArrayList<>();
         try {
             for (Path path : node.dataDirectories()) {
