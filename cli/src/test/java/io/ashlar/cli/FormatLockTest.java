@@ -69,11 +69,14 @@ class FormatLockTest {
         List<String> third = Files.readAllLines(fileOf(3));
         List<String> fourth = Files.readAllLines(fileOf(4));
         List<String> fifth = Files.readAllLines(fileOf(5));
+        List<String> sixth = Files.readAllLines(fileOf(6));
         inventory
                 .records()
                 .forEach((line, record) -> {
                     boolean isCommand = Command.class.isAssignableFrom(record);
-                    if (Command.Version5.class.isAssignableFrom(record)) {
+                    if (Command.Version6.class.isAssignableFrom(record)) {
+                        assertThat(sixth).as("the commands of version 6" + HELP).contains(line);
+                    } else if (Command.Version5.class.isAssignableFrom(record)) {
                         assertThat(fifth).as("the commands of version 5" + HELP).contains(line);
                     } else if (Command.Version4.class.isAssignableFrom(record)) {
                         assertThat(fourth).as("the commands of version 4" + HELP).contains(line);

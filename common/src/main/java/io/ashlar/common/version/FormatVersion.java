@@ -24,7 +24,8 @@ public record FormatVersion(int number, int wire, int state, int device) {
                     new FormatVersion(2, 5, 26, 5),
                     new FormatVersion(3, 6, 27, 5),
                     new FormatVersion(4, 7, 28, 5),
-                    new FormatVersion(5, 8, 29, 5));
+                    new FormatVersion(5, 8, 29, 5),
+                    new FormatVersion(6, 9, 30, 5));
 
     public static final FormatVersion OLDEST = KNOWN.getFirst();
     public static final FormatVersion NEWEST = KNOWN.getLast();

@@ -49,6 +49,14 @@ public interface Command {
         }
     }
 
+    /** A command that is new in format version 6. It is encoded like those of version 2. */
+    interface Version6 extends Version5 {
+        @Override
+        default int formatVersion() {
+            return 6;
+        }
+    }
+
     /** A command that records an API request. No other command may contain it. */
     interface Request extends Command {}
 

@@ -57,6 +57,10 @@ public record Step(ControlState state, long index, boolean checksQuotas, Machine
         return state.versions().active() >= 5;
     }
 
+    public boolean isVersion6() {
+        return state.versions().active() >= 6;
+    }
+
     /**
      * Applies a part of this step's command. Format version 2 also checks quotas on the
      * intermediate state.

@@ -159,7 +159,8 @@ final class SnapshotHistory {
                     SnapshotHistory::withProtobufSection,
                     SnapshotHistory::withFormatVersion3,
                     SnapshotHistory::withFormatVersion4,
-                    SnapshotHistory::withFormatVersion5);
+                    SnapshotHistory::withFormatVersion5,
+                    SnapshotHistory::withFormatVersion6);
 
     static final int NEWEST = OLDEST + LATER.size();
 
@@ -536,6 +537,13 @@ final class SnapshotHistory {
         Command registration = new ClusterCommand.RegisterNode(Fixture.node(65, 1, "rack", 0));
         return after(
                 snapshot, new ClusterCommand.Announce(registration, new Build("0.2.0+1", 1, 2)));
+    }
+
+    /** Format version 6, and a value in each field that it adds. */
+    private static Snapshot withFormatVersion6(Snapshot snapshot) {
+        ControlState state = snapshot.state();
+        state = state.withVersions(state.versions().withActive(6));
+        return new Snapshot(state, snapshot.sessions());
     }
 
     /** Format version 5, and a value in each field that it adds. */
