@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * iSCSIProtocolLevel         the lesser, ours 2: RFC 7144; without the key 1: RFC 7143
  * TaskReporting              RFC3720
  * MaxRecvDataSegmentLength   declared by each side, no answer
- * IFMarker, OFMarker, ...    Reject (obsolete, section 13.26)
+ * IFMarker, OFMarker         No (obsolete, but initiators of RFC 3720 expect a boolean)
+ * IFMarkInt, OFMarkInt       Reject (obsolete)
  * anything else              NotUnderstood
  * </pre>
  *
@@ -216,7 +217,8 @@ final class Negotiation {
             case "iSCSIProtocolLevel" ->
                     lesser(value, 0, 31, PROTOCOL_LEVEL_MAX, agreed -> protocolLevel = agreed);
             case "TaskReporting" -> contains(value, "RFC3720") ? "RFC3720" : REJECT;
-            case "IFMarker", "OFMarker", "IFMarkInt", "OFMarkInt" -> REJECT;
+            case "IFMarker", "OFMarker" -> isBoolean(value) ? NO : REJECT;
+            case "IFMarkInt", "OFMarkInt" -> REJECT;
             default -> NOT_UNDERSTOOD;
         };
     }

@@ -54,6 +54,14 @@ final class LoginTest {
         assertThat(target.sessions().size()).isEqualTo(1);
     }
 
+    /** Protects initiators of RFC 3720, such as ESXi's, which still negotiate markers. */
+    @Test
+    void declinesMarkers() {
+        Answer answer = initiator.login("IFMarker", "No", "OFMarker", "Yes", "OFMarkInt", "1");
+        assertThat(response(answer).status()).isZero();
+        assertThat(answer.text()).contains("IFMarker=No\0", "OFMarker=No\0", "OFMarkInt=Reject\0");
+    }
+
     /** Protects open-iscsi, which negotiates security first, in steps. */
     @Test
     void logsInThroughBothStages() {
