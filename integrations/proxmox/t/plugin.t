@@ -3,6 +3,9 @@
 
 use v5.36;
 
+use File::Temp;
+use IO::Socket::IP;
+use IO::Socket::SSL::Utils qw(CERT_create PEM_cert2file);
 use Test::More;
 
 use PVE::Storage;
@@ -75,6 +78,21 @@ subtest 'addresses and paths' => sub {
     like(error_of(sub { Ashlar::Api::parse_addresses($_) }), qr/address/, "not '$_'")
         for '', 'a/b', '2001:db8::1', 'u@a';
     is(route('hosts', 'a/b?c d'), '/v1/hosts/a%2Fb%3Fc%20d', 'segments are escaped');
+};
+
+subtest "the timeout of Proxmox's storage lock ends a request" => sub {
+    my $ca = File::Temp->new;
+    PEM_cert2file((CERT_create(CA => 1))[0], $ca->filename);
+    my $silent = IO::Socket::IP->new(LocalHost => '127.0.0.1', Listen => 8);
+    my $api    = Ashlar::Api->new(
+        addresses        => '127.0.0.1:' . $silent->sockport,
+        ca_file          => $ca->filename,
+        token            => 'token',
+        deadline_seconds => 4
+    );
+    local $SIG{ALRM} = sub (@) { die "locked command timed out - aborting\n" };
+    alarm 1;
+    is(error_of(sub { $api->remove(route('volumes', 'a')) }), "locked command timed out - aborting\n", 'no retry');
 };
 
 is(Ashlar::Device::wwid_of('fffffff1-2345-6789-abcd-ef0123456789'), '3602a51012cba9876abcdef0123456789', 'the WWID');

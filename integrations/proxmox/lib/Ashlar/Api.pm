@@ -11,7 +11,7 @@ use JSON        ();
 use List::Util  qw(first max min);
 use Time::HiRes ();
 
-use Ashlar::System qw(now read_file write_file);
+use Ashlar::System qw(now pass_alarm read_file write_file);
 
 our @EXPORT_OK = qw(random_id route);
 
@@ -24,7 +24,7 @@ my $DEADLINE_SECONDS = 45;
 my $READ_SECONDS   = 5;
 my $CHANGE_SECONDS = 20;
 
-# The status with which HTTP::Tiny reports connection and TLS errors.
+# The status with which HTTP::Tiny reports every exception, such as a connection or TLS error.
 my $NO_RESPONSE = 599;
 
 my $CODEC = JSON->new->utf8->canonical;
@@ -125,7 +125,7 @@ sub _request ($self, $method, $path, $body = undef) {
         my $timeout = $method eq 'GET' ? $READ_SECONDS * $round : $CHANGE_SECONDS;
         $self->{http}->timeout(max(1, min($timeout, $deadline - now())));
 
-        my $response = _parse($self->{http}->request($method, "https://$address$path", \%request));
+        my $response = pass_alarm(sub { _parse($self->{http}->request($method, "https://$address$path", \%request)) });
         return $response if !_is_transient($response);
 
         $problems{$address} = $response->{problem};

@@ -9,7 +9,8 @@ use v5.36;
 use Digest::SHA qw(sha256_hex);
 use List::Util  qw(first uniq);
 
-use Ashlar::Api qw(random_id route);
+use Ashlar::Api    qw(random_id route);
+use Ashlar::System qw(pass_alarm);
 
 my $NAME_MAX    = 63;
 my $HASH_DIGITS = 12;
@@ -54,7 +55,12 @@ sub _name_label ($self, $name) {
 sub image_name ($self, $volume) {
     my ($rest) = $volume->{name} =~ /\A\Q$self->{prefix}\E[.](.+)\z/;
     my ($hash) = ($rest // '')   =~ /[.]([[:xdigit:]]{$HASH_DIGITS})\z/;
-    my ($name) = eval { parse_name($volume->{labels}{ 'pve-name-' . ($hash // '') } // $rest // '') };
+    my $stored = $volume->{labels}{ 'pve-name-' . ($hash // '') } // $rest // '';
+    my $name   = pass_alarm(
+        sub {
+            return eval { (parse_name($stored))[0] };
+        }
+    );
     return defined $name && $self->volume_name($name) eq $volume->{name} ? $name : undef;
 }
 

@@ -14,13 +14,32 @@ use IPC::Open3  qw(open3);
 use POSIX       qw(WNOHANG);
 use Time::HiRes qw(CLOCK_MONOTONIC clock_gettime);
 
-our @EXPORT_OK = qw(entries now read_file remove_file run try_lock try_run wait_until write_file write_sysfs);
+our @EXPORT_OK = qw(entries now pass_alarm read_file remove_file run try_lock try_run wait_until write_file write_sysfs);
 
 my $COMMAND_SECONDS = 30;
 my $POLL_SECONDS    = 0.2;
 
 sub now () {
     return clock_gettime(CLOCK_MONOTONIC);
+}
+
+# Runs $code, which catches exceptions, and returns its scalar result. Proxmox ends an operation that
+# has held a lock for too long by dying in its alarm handler, so that exception is thrown again.
+sub pass_alarm ($code) {
+    my $handler = $SIG{ALRM};
+    return scalar $code->() if ref $handler ne 'CODE';
+
+    my $timeout;
+    my $result = do {
+        local $SIG{ALRM} = sub (@signal) {
+            return if eval { $handler->(@signal); 1 };
+            $timeout = $@;
+            die $timeout;    ## no critic (RequireCarping)
+        };
+        $code->();
+    };
+    die $timeout if defined $timeout;    ## no critic (RequireCarping)
+    return $result;
 }
 
 # Returns the first true result of $condition, or undef after the timeout.
@@ -86,8 +105,11 @@ sub try_run (@command) {
     local %ENV = (PATH => '/usr/sbin:/usr/bin:/sbin:/bin', LC_ALL => 'C');
     local $?   = 0;
     my ($input, $output);
-    my $pid = eval { open3($input, $output, undef, @command) }
-        // die "cannot run $command[0]; install open-iscsi and multipath-tools: $!\n";
+    my $pid = pass_alarm(
+        sub {
+            return eval { open3($input, $output, undef, @command) };
+        }
+    ) // die "cannot run $command[0]; install open-iscsi and multipath-tools: $!\n";
     close $input;
 
     my $deadline = now() + $COMMAND_SECONDS;
