@@ -58,6 +58,22 @@ final class CsiNodeIT {
             while ((writes < enough)); do count; done
             """;
 
+    /** Writes the label of an LVM physical volume, with its CRC, into a device's second sector. */
+    private static final String WRITE_LVM_LABEL =
+            """
+            printf 'LABELONE\\x01\\0\\0\\0\\0\\0\\0\\0\\x85\\xb0\\xb0\\x3c\\x20\\0\\0\\0LVM2 001%s' |
+                dd of=%s bs=512 seek=1 conv=notrunc,fsync
+            """;
+
+    /** Gives a map a device for a partition, and prints the map's name in the kernel. */
+    private static final String ADD_PARTITION =
+            """
+            map=$(ls /sys/block | grep dm-)
+            uuid=$(cat /sys/block/$map/dm/uuid)
+            dmsetup create partition --uuid part1-$uuid --table "0 2048 linear /dev/$map 2048"
+            echo $map
+            """;
+
     private static GuestWithFiles guest;
     private static Driver driver;
     private static GuestNode node;
@@ -92,6 +108,8 @@ final class CsiNodeIT {
         }
         disk.stage();
         assertThat(guest.run("multipath -ll")).contains("queue_if_no_path");
+        assertThat(guest.run("multipathd show config | grep -A 12 ASHLAR"))
+                .containsPattern("skip_kpartx \"?yes");
         detach(disk);
         guest.run("iscsiadm -m session -u");
     }
@@ -166,6 +184,46 @@ final class CsiNodeIT {
         assertThat(guest.run("cd %s; cat file; touch file || true".formatted(use(shared))))
                 .contains("data", "Read-only");
         detach(shared);
+    }
+
+    /** LVM's udev rule activates the volume group on a device whose type is LVM2_member. */
+    @ParameterizedTest
+    @ValueSource(strings = {"nvme-tcp", "iscsi"})
+    void volumeGroupOfAPodIsHiddenFromTheNode(String protocol) throws Exception {
+        Attached first = attach(create(protocol, BYTES), readWriteOnce("block"));
+        guest.run(WRITE_LVM_LABEL.formatted("a".repeat(32), use(first)));
+        detach(first);
+
+        Attached again = attach(first.volume(), first.capability());
+        again.stage();
+        String devices = guest.run("udevadm settle; udevadm info --export-db | grep ID_FS_");
+        detach(again);
+        assertThat(devices).contains("ID_FS_VERSION=LVM2").doesNotContain("LVM2_member");
+    }
+
+    @Test
+    @Order(3)
+    void queueingEndsOnlyForAMapThatIsRemoved() throws Exception {
+        Attached disk = attach(create("iscsi", BYTES), readWriteOnce("block"));
+        disk.stage();
+        String map = guest.run(ADD_PARTITION);
+        String holder =
+                guest.run("setsid sleep 600 < /dev/%s &> /dev/null & echo $!".formatted(map));
+        assertFails(Code.FAILED_PRECONDITION, "is in use", disk::unstage);
+        assertThat(guest.run("multipath -ll; kill " + holder)).contains("queue_if_no_path");
+
+        // Without a path, a reader such as udev's blkid keeps the partition open.
+        guest.run(
+                """
+                for path in $(ls /sys/block/%s/slaves); do
+                    echo offline > /sys/block/$path/device/state
+                done
+                setsid dd if=/dev/mapper/partition of=/dev/null count=1 iflag=direct &> /dev/null &
+                until [ $(dmsetup info -c --noheadings -o open partition) != 0 ]; do sleep 0.2; done
+                """
+                        .formatted(map));
+        detach(disk);
+        assertThat(guest.run("ls /sys/block")).doesNotContain("sd", "dm-");
     }
 
     @Test

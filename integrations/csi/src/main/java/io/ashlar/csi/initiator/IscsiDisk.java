@@ -155,9 +155,15 @@ final class IscsiDisk implements Disk {
                 return;
             }
         }
+        if (paths.isEmpty() || paths.stream().anyMatch(ScsiPath::isUp)) {
+            tellMultipathd("disablequeueing");
+        }
+    }
+
+    private void tellMultipathd(String command) throws IOException {
         Optional<BlockDevice> map = find();
-        if (map.isPresent() && (paths.isEmpty() || paths.stream().anyMatch(ScsiPath::isUp))) {
-            Programs.onHost("multipathd", "disablequeueing", "map", map.get().read("dm/name"));
+        if (map.isPresent()) {
+            Programs.onHost("multipathd", command, "map", map.get().read("dm/name"));
         }
     }
 
@@ -168,6 +174,8 @@ final class IscsiDisk implements Disk {
         }
         var backoff = new Backoff(BUSY_TIMEOUT);
         do {
+            // Before 0.9.9, multipathd can hang while it removes the partitions of a queueing map.
+            tellMultipathd("disablequeueing");
             Optional<BlockDevice> map = find();
             if (map.isPresent()) {
                 Programs.onHost("multipath", "-f", map.get().read("dm/name"));
@@ -181,6 +189,9 @@ final class IscsiDisk implements Disk {
                 return;
             }
         } while (backoff.pause());
+        // The holder's I/O must wait through an outage again.
+        tellMultipathd("restorequeueing");
+        failIoIfUnmapped();
         throw CsiException.failedPrecondition(
                 "the multipath device with WWID %s is in use; look for its holder, such as the node's LVM, with 'lsblk' and 'fuser'",
                 wwid);

@@ -49,6 +49,7 @@ record IscsiFabric(Optional<String> secret) implements Fabric {
                     interfaces.output());
         }
         Multipathd.prepare();
+        UdevRules.install();
         String name = interfaceName(target);
         Optional<String> existing =
                 interfaces.output().lines().filter(line -> line.startsWith(name)).findFirst();

@@ -5,6 +5,7 @@ import io.ashlar.csi.linux.Programs;
 import io.ashlar.csi.rpc.CsiException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -18,12 +19,14 @@ import org.slf4j.LoggerFactory;
 final class Multipathd {
     private static final Logger LOG = LoggerFactory.getLogger(Multipathd.class);
     private static final String FILE = "/etc/multipath/conf.d/ashlar.conf";
+    private static final String PRODUCT = "product \"Volume\"\n";
 
-    /** The SHA-256 of the file as releases up to 0.5.0 shipped it, and as 0.6.0 did. */
+    /** The SHA-256 of the file as releases up to 0.5.0 shipped it, and as 0.6.0 and 0.7.0 did. */
     private static final Set<String> EARLIER_FILES =
             Set.of(
                     "8a12c09b5b90d086818bcae40e089985ed21957504c778b37b264b71c7399164",
-                    "ad79d09cea8ccd8829e20f9e17b372173fa162a67f87d2428976e92fe07187c3");
+                    "ad79d09cea8ccd8829e20f9e17b372173fa162a67f87d2428976e92fe07187c3",
+                    "71ac045bd8191e5453a7e429d400a8ffb51c1bd2ec1781af5734c62cea95122b");
 
     private Multipathd() {}
 
@@ -79,7 +82,7 @@ final class Multipathd {
             DurableFile.write(file, shipped(), DurableFile.PUBLIC);
         } catch (IOException e) {
             LOG.warn(
-                    "cannot update {} on the host ({}); I/O fails after 5 minutes without a path",
+                    "cannot update {} on the host ({}); it keeps the settings of an earlier release",
                     FILE,
                     CsiException.describe(e));
             return;
@@ -88,9 +91,12 @@ final class Multipathd {
         Programs.onHost("multipathd", "reconfigure").orThrow();
     }
 
+    /** The settings of all hosts, and no devices for partitions, which belong to the pods. */
     static byte[] shipped() throws IOException {
         try (InputStream file = Multipathd.class.getResourceAsStream("multipath.conf")) {
-            return file.readAllBytes();
+            return new String(file.readAllBytes(), StandardCharsets.UTF_8)
+                    .replace(PRODUCT, PRODUCT + "        skip_kpartx yes\n")
+                    .getBytes(StandardCharsets.UTF_8);
         }
     }
 }

@@ -44,6 +44,7 @@ record NvmeFabric(Supplier<Optional<String>> key) implements Fabric {
     public void prepare(Target target) throws IOException {
         loadModule();
         requireMultipath();
+        UdevRules.install();
     }
 
     static void loadModule() throws IOException {
@@ -58,10 +59,21 @@ record NvmeFabric(Supplier<Optional<String>> key) implements Fabric {
     }
 
     private static void requireMultipath() {
-        if (!Sysfs.read(Path.of("/sys/module/nvme_core/parameters/multipath")).equals("Y")) {
+        if (!hasMultipath(Path.of("/sys/module/nvme_core/parameters"))) {
             throw CsiException.failedPrecondition(
                     "native NVMe multipathing is off; boot this node with nvme_core.multipath=Y, or use a storage class with protocol: iscsi");
         }
+    }
+
+    /**
+     * RHEL 10 has no parameter to turn multipathing off. Only a kernel that is built with it has
+     * {@code iopolicy}.
+     */
+    static boolean hasMultipath(Path parameters) {
+        Path multipath = parameters.resolve("multipath");
+        return Files.exists(multipath)
+                ? Sysfs.read(multipath).equals("Y")
+                : Files.exists(parameters.resolve("iopolicy"));
     }
 
     @Override

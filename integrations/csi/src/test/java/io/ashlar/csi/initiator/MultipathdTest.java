@@ -35,6 +35,8 @@ class MultipathdTest {
         assertThat(Multipathd.isOutdated(Files.writeString(file, OF_0_6_0))).isTrue();
         Files.writeString(file, OF_0_6_0.replace("        fast_io_fail_tmo 1\n", ""));
         assertThat(Multipathd.isOutdated(file)).as("of 0.5.0").isTrue();
+        Files.writeString(file, OF_0_6_0.replace("60", "queue\n        recheck_wwid yes"));
+        assertThat(Multipathd.isOutdated(file)).as("of 0.7.0").isTrue();
 
         Files.writeString(file, OF_0_6_0.replace("60", "12"));
         assertThat(Multipathd.isOutdated(file)).isFalse();
