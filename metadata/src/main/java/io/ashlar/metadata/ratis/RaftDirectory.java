@@ -49,7 +49,6 @@ final class RaftDirectory implements AutoCloseable {
 
     private final EngineConfig config;
     private final Path identityFile;
-    private boolean isFirstUseInThisBoot = true;
     private @Nullable FileChannel lock;
 
     RaftDirectory(EngineConfig config) {
@@ -75,13 +74,6 @@ final class RaftDirectory implements AutoCloseable {
     }
 
     /**
-     * Whether the host has rebooted since the directory was last used. Valid after {@link #open}.
-     */
-    boolean isFirstUseInThisBoot() {
-        return isFirstUseInThisBoot;
-    }
-
-    /**
      * Locks the directory and inspects it.
      *
      * @throws EngineException if it must not be used; the message says what to do
@@ -94,7 +86,6 @@ final class RaftDirectory implements AutoCloseable {
         if (Files.exists(identityFile)) {
             Identity identity = readIdentity(identityFile);
             checkOwner(identity);
-            isFirstUseInThisBoot = !identity.bootId().equals(config.bootId());
             if (hasLog) {
                 return Use.RECOVER;
             }

@@ -124,7 +124,6 @@ public final class RatisEngine implements ConsensusEngine {
                         this::onPeerInfo);
         this.probes = new LinkProbes(addresses::addressOf, this::reconnect);
         this.join = new Join(config, directory.current());
-        boolean mayHaveVoted = use == RaftDirectory.Use.RECOVER && directory.isFirstUseInThisBoot();
         this.run =
                 RatisRun.start(
                         config,
@@ -135,11 +134,6 @@ public final class RatisEngine implements ConsensusEngine {
                         addresses::addressOf,
                         staleLog,
                         silent,
-                        () -> {
-                            if (mayHaveVoted) {
-                                waitOutOlderElections(config);
-                            }
-                        },
                         new Ends());
     }
 
@@ -244,20 +238,6 @@ public final class RatisEngine implements ConsensusEngine {
             run.logSampler().sample();
         } catch (RuntimeException e) {
             LOG.debug("looking for the leader", e);
-        }
-    }
-
-    /**
-     * Ratis fsyncs its vote file but not the directory entry, so a power failure may undo the
-     * newest vote. After a reboot, this waits until any election in which the node may have voted
-     * is over.
-     */
-    private static void waitOutOlderElections(EngineConfig config) {
-        try {
-            Thread.sleep(config.timing().electionMax());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new EngineException("interrupted while starting", e);
         }
     }
 
@@ -600,7 +580,6 @@ public final class RatisEngine implements ConsensusEngine {
                             addresses::addressOf,
                             staleLog,
                             silent,
-                            () -> {},
                             new Ends());
         } catch (IOException | RuntimeException e) {
             halt.now("the consensus engine cannot be started again: " + rootCause(e));

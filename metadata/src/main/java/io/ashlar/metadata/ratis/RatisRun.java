@@ -93,7 +93,6 @@ final class RatisRun implements AutoCloseable {
      * @param addresses the Raft address of a node, for peers that ask
      * @param staleLog gets the commit indexes that leaders send
      * @param silent the peers that have stopped answering heartbeats
-     * @param beforeStart called when the log has been opened, before this node takes part
      * @param ends not called once {@link #close} has been called
      */
     static RatisRun start(
@@ -105,7 +104,6 @@ final class RatisRun implements AutoCloseable {
             Function<NodeId, Optional<String>> addresses,
             StaleLog staleLog,
             SilentPeers silent,
-            Runnable beforeStart,
             Ends ends)
             throws IOException {
         AtomicBoolean isOver = new AtomicBoolean();
@@ -134,7 +132,6 @@ final class RatisRun implements AutoCloseable {
             RaftServer.Division division =
                     server.getDivision(RaftGroupId.valueOf(config.clusterId()));
             adapter.useCommitIndex(() -> division.getRaftLog().getLastCommittedIndex());
-            beforeStart.run();
             server.start();
             NewVoter.startAsFollower(division);
             LeaderClient leaders =

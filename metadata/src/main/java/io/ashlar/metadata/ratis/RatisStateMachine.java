@@ -130,6 +130,7 @@ final class RatisStateMachine extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage)
             throws IOException {
         super.initialize(server, groupId, raftStorage);
+        DurableVote.install(raftStorage, disk);
         ReceivedSnapshots snapshots = new ReceivedSnapshots(raftStorage.getStorageDir(), disk);
         received = snapshots;
         getLifeCycle()

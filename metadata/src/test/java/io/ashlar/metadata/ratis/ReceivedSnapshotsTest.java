@@ -3,7 +3,6 @@ package io.ashlar.metadata.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
-import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -22,8 +21,9 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.server.storage.RaftStorageDirectory;
+import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.util.MD5FileUtil;
+import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -142,25 +142,6 @@ class ReceivedSnapshotsTest {
         RatisStateMachine started =
                 new RatisStateMachine(
                         machine, -1, _ -> Optional.empty(), () -> {}, failures::add, _ -> {}, disk);
-        RaftStorageDirectory files =
-                new RaftStorageDirectory() {
-                    @Override
-                    public File getRoot() {
-                        return at.toFile();
-                    }
-
-                    @Override
-                    public boolean isHealthy() {
-                        return true;
-                    }
-                };
-        RaftStorage storage =
-                (RaftStorage)
-                        Proxy.newProxyInstance(
-                                getClass().getClassLoader(),
-                                new Class<?>[] {RaftStorage.class},
-                                (_, method, _) ->
-                                        method.getName().equals("getStorageDir") ? files : null);
         RaftServer server =
                 (RaftServer)
                         Proxy.newProxyInstance(
@@ -170,7 +151,17 @@ class ReceivedSnapshotsTest {
                                         method.getName().equals("getId")
                                                 ? RaftPeerId.valueOf("node1")
                                                 : null);
-        started.initialize(server, RaftGroupId.valueOf(new UUID(1, 1)), storage);
+        Path current = Files.createDirectories(at.resolve("current"));
+        Files.writeString(current.resolve("raft-meta"), "term=1\nvotedFor=\n");
+        try (RaftStorage storage =
+                RaftStorage.newBuilder()
+                        .setDirectory(at.toFile())
+                        .setOption(StartupOption.RECOVER)
+                        .setStorageFreeSpaceMin(SizeInBytes.ZERO)
+                        .build()) {
+            storage.initialize();
+            started.initialize(server, RaftGroupId.valueOf(new UUID(1, 1)), storage);
+        }
         return started;
     }
 
