@@ -295,7 +295,9 @@ public record PgRules(Set<Rule> off) {
         /** No reaction to a fault of less than ten seconds leaves a group with one member. */
         TWO_COPIES,
         /** A flapping node gets no roles, and joins only the groups that need it. */
-        HOLD_DOWN_NODES
+        HOLD_DOWN_NODES,
+        /** Short faults add up, until a group does without a replica that it needs. */
+        FAULTS_ADD_UP
     }
 
     /** The production configuration. */

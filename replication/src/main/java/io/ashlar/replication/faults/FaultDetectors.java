@@ -11,6 +11,7 @@ import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.metadata.healing.FaultView;
 import io.ashlar.metadata.model.FailoverMode;
@@ -22,8 +23,11 @@ import io.ashlar.replication.PeerTransport;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.ReplicationSettings;
+import io.ashlar.replication.SlowComponent;
 import io.ashlar.replication.lease.Leases;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -51,6 +55,7 @@ public final class FaultDetectors implements FaultView {
     private final Shard shard;
     private final Leases leases;
     private final NodeWatch nodes;
+    private final ChronicFaults chronic = new ChronicFaults();
     private final LinkWatch links;
     private final DataLinks dataLinks;
     private final TieBreak tieBreak;
@@ -149,18 +154,43 @@ public final class FaultDetectors implements FaultView {
         List<NodeId> unheard = links.update(state.nodes().keySet(), sides, dataLinks.broken());
         List<NodeRecord> peers =
                 state.servers().stream().filter(node -> !node.id().equals(self.node())).toList();
+        boolean isSuspended = suspendsFailureDetection();
         nodes.update(
-                peers,
-                suspendsFailureDetection() ? _ -> NodeWatch.Sighting.NONE : this::observe,
-                clock.nanos());
+                peers, isSuspended ? _ -> NodeWatch.Sighting.NONE : this::observe, clock.nanos());
+        if (rules.has(Rule.FAULTS_ADD_UP)) {
+            chronic.update(observeWaits(state, isSuspended), clock.nanos());
+        }
         return unheard;
     }
 
+    /** Which servers and devices would make a write wait now. */
+    private Map<SlowComponent.Id, Observation> observeWaits(
+            ControlState state, boolean isSuspended) {
+        DeviceHangs hangs = slowness().hangs();
+        Map<SlowComponent.Id, Observation> observations = new HashMap<>();
+        for (NodeRecord node : state.servers()) {
+            ProcessId process = node.process();
+            observations.put(
+                    new SlowComponent.Node(node.id()),
+                    isSuspended || !isInService(process)
+                            ? Observation.UNKNOWN
+                            : Observation.faultyIf(!isResponsive(process)));
+            for (DeviceId device : node.devices()) {
+                observations.put(
+                        new SlowComponent.Device(node.id(), device),
+                        Observation.faultyIf(hangs.isStalled(node.id(), device)));
+            }
+        }
+        return observations;
+    }
+
     /** Neither a start nor a graceful shutdown is a fault. */
+    private boolean isInService(ProcessId peer) {
+        return leases.hasAnswered(peer) && !leases.isLeaving(peer);
+    }
+
     private Observation observeAbsence(ProcessId peer) {
-        return !leases.hasAnswered(peer)
-                        || leases.isLeaving(peer)
-                        || !rules.has(Rule.HOLD_DOWN_NODES)
+        return !isInService(peer) || !rules.has(Rule.HOLD_DOWN_NODES)
                 ? Observation.UNKNOWN
                 : Observation.faultyIf(!links.isAlive(peer.node()) || leases.hasReleased(peer));
     }
@@ -268,12 +298,14 @@ public final class FaultDetectors implements FaultView {
     }
 
     /**
-     * A process that has ended is not waited for, nor is any if the operator wants fast failovers.
-     * Before format version 4, an isolated primary cannot be demoted.
+     * A process that has ended is not waited for, nor one with a chronic fault, nor any if the
+     * operator wants fast failovers. Before format version 4, an isolated primary cannot be
+     * demoted.
      */
     private boolean hasFailed(ProcessId process) {
         ControlState state = metadata.state();
         return nodes.staysSilent(process.node())
+                || chronic.affects(process.node())
                 || (state.versions().active() < 4 && nodes.staysIsolated(process.node()))
                 || !state.isRegistered(process)
                 || leases.isLeaving(process)
@@ -326,8 +358,24 @@ public final class FaultDetectors implements FaultView {
     }
 
     /**
-     * Whether a replica must not begin a catch-up: its device hangs; or it is slow, held down,
-     * flapping or isolated, and not needed. Its node and the primary both decide that.
+     * Whether a replica has a chronic fault, and the group's members without one are enough for its
+     * pool's minimum.
+     */
+    public boolean isChronic(ControlState state, PgConfig group, NodeId node, DeviceId device) {
+        Pool pool = state.pools().get(group.id().pool());
+        return pool != null
+                && chronic.affects(node, device)
+                && group.members().values().stream()
+                                .filter(member -> !chronic.affects(member.node(), member.device()))
+                                .filter(this::works)
+                                .count()
+                        >= pool.inSyncMin();
+    }
+
+    /**
+     * Whether a replica must not begin a catch-up: its device hangs; its fault is chronic; or it is
+     * slow, held down, flapping or isolated, and not needed. Its node and the primary both decide
+     * that.
      *
      * @param resumes whether it continues a catch-up. That does not wait for the device's
      *     hold-down, since its own copies may have caused the hang
@@ -343,6 +391,7 @@ public final class FaultDetectors implements FaultView {
                         || flapping().contains(node)
                         || leases.hasReleased(learner);
         return slowness.hangs().isHung(node, device)
+                || (group != null && isChronic(state, group, node, device))
                 || (isAvoided && group != null && !rule.needs(state, group, node));
     }
 

@@ -84,6 +84,7 @@ public final class Mutants {
         tests.put(PgRules.Rule.REPORT_RESTORES, "RestoredClusterTest");
         tests.put(PgRules.Rule.TWO_COPIES, "RedundancyTest");
         tests.put(PgRules.Rule.HOLD_DOWN_NODES, "ReactionsTest");
+        tests.put(PgRules.Rule.FAULTS_ADD_UP, "ReactionsTest");
         tests.put(PgRules.Rule.PROBE_DATA, "BrokenDataLaneTest");
         tests.put(PgRules.Rule.KEEP_NEWER, "RollbackTest");
         tests.put(PgRules.Rule.KEEP_AWAITS_VIEW, "RollbackTest");

@@ -12,6 +12,7 @@ import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.model.FailoverMode;
 import io.ashlar.replication.PgRules;
+import io.ashlar.simulation.ScriptedVolume;
 import io.ashlar.simulation.SimulatedCluster;
 import io.ashlar.simulation.progress.ProgressRun.Shape;
 import io.ashlar.simulation.world.SimDisk;
@@ -33,6 +34,8 @@ class ReactionsTest {
     private SimulatedCluster cluster;
     private long longestWaitNanos;
     private long degradedNanos;
+    private long beganNanos;
+    private long lastWaitNanos;
 
     @Test
     void theOtherServerServesAfterTheHiccupsOfItsDisk() {
@@ -132,6 +135,75 @@ class ReactionsTest {
 
         assertThat(degradedNanos).isZero();
         assertThat(hasPrimaryOnVictim()).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DISK_STALL", "PAUSE", "ISOLATION"})
+    void theOtherServerTakesOverFromOneThatHardlyWorks(RepeatedFault fault) {
+        start(Shape.TWO_SERVERS);
+
+        hardlyWork(fault, 9, () -> {});
+
+        assertThat(lastWaitNanos - beganNanos).isLessThan(60 * SECOND);
+        assertThat(run.groups()).noneMatch(group -> group.members().containsKey(run.victim));
+        assertThat(cluster.world().runUntil(run::isWhole, 15 * SECOND)).isTrue();
+    }
+
+    @Test
+    void unlessItsStallsAddUpHostsWaitForADiskThatHardlyWorks() {
+        start(Shape.TWO_SERVERS, PgRules.without(PgRules.Rule.FAULTS_ADD_UP));
+
+        hardlyWork(RepeatedFault.DISK_STALL, 8, () -> {});
+
+        assertThat(lastWaitNanos - beganNanos).isGreaterThan(70 * SECOND);
+    }
+
+    @Test
+    void disksThatHardlyWorkTogetherKeepTwoCopies() {
+        start(Shape.TWO_SERVERS);
+
+        hardlyWork(RepeatedFault.DISK_STALL, 8, () -> cluster.hangDisk(run.peer, 8 * SECOND));
+
+        assertThat(degradedNanos).isZero();
+    }
+
+    @Test
+    void aShortFaultAfterALongOneIsWaitedOut() {
+        start(Shape.TWO_SERVERS);
+        repeat(1, () -> cluster.hangDisk(run.victim, 60 * SECOND), 63 * SECOND);
+        degradedNanos = 0;
+
+        hardlyWork(RepeatedFault.DISK_STALL, 1, () -> {});
+
+        assertThat(degradedNanos).isZero();
+    }
+
+    /** Each round has eight seconds of the fault, and one without. */
+    private void hardlyWork(RepeatedFault fault, int rounds, Runnable eachRound) {
+        repeat(
+                rounds,
+                () -> {
+                    fault.begin(run, 8 * SECOND, () -> {});
+                    eachRound.run();
+                },
+                9 * SECOND);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"THREE_NODES", "FIVE_NODES"})
+    void aDeadNodeIsNotFlappingWhenAnotherRestarts(Shape shape) {
+        start(shape);
+        cluster.kill(run.victim);
+        measure(10 * SECOND);
+        NodeId observer = run.allBut(List.of(run.victim, run.peer)).getFirst();
+        var faults = ScriptedVolume.groupsOf(cluster, observer).faults();
+
+        cluster.kill(run.peer);
+        measure(SECOND);
+        cluster.restart(run.peer);
+
+        assertThat(cluster.world().runUntil(() -> faults.links().isUnfit(run.victim), 10 * SECOND))
+                .isFalse();
     }
 
     @Test
@@ -290,6 +362,7 @@ class ReactionsTest {
         if (!shape.cluster.hasWitness()) {
             cluster.log().handOver(run.peer);
         }
+        beganNanos = cluster.world().nowNanos();
     }
 
     private void setAway(int seconds) {
@@ -318,6 +391,7 @@ class ReactionsTest {
         for (long left = nanos; left > 0; left -= SAMPLE_NANOS) {
             cluster.world().runFor(SAMPLE_NANOS);
             longestWaitNanos = Math.max(longestWaitNanos, run.waitNanos());
+            lastWaitNanos = run.waitNanos() > SECOND ? cluster.world().nowNanos() : lastWaitNanos;
             degradedNanos += run.isWhole() ? 0 : SAMPLE_NANOS;
         }
     }

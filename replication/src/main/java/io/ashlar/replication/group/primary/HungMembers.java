@@ -27,25 +27,39 @@ final class HungMembers {
         this.environment = group.environment();
     }
 
-    /** Returns the hung secondaries, if the group can do without them. */
+    /** Returns the secondaries on failed devices that the group can do without. */
     SortedSet<NodeId> removable(Primary primary) {
         DeviceHangs hangs = environment.faults().slowness().hangs();
         if (hangs.isEmpty()) {
             return Collections.emptySortedSet();
         }
-        SortedSet<NodeId> hung = new TreeSet<>();
+        SortedSet<NodeId> removable = new TreeSet<>();
         for (Member member : primary.config().members().values()) {
-            if (!isSelf(member) && hangs.isHung(member.node(), member.device())) {
-                hung.add(member.node());
+            if (!isSelf(member)
+                    && hasFailed(primary, member, hangs)
+                    && suffice(working(primary, hangs), isChronic(primary, member))) {
+                removable.add(member.node());
             }
         }
-        return hung.isEmpty()
-                        || environment
-                                .faults()
-                                .rule()
-                                .isSpare(working(primary, hangs).size(), group.inSyncMin())
-                ? hung
-                : Collections.emptySortedSet();
+        return removable;
+    }
+
+    /** A device with a chronic fault is not given the time in which a stall becomes a hang. */
+    private boolean hasFailed(Primary primary, Member member, DeviceHangs hangs) {
+        return hangs.isHung(member.node(), member.device())
+                || (hangs.isStalled(member.node(), member.device()) && isChronic(primary, member));
+    }
+
+    private boolean isChronic(Primary primary, Member member) {
+        return environment
+                .faults()
+                .isChronic(group.view(), primary.config(), member.node(), member.device());
+    }
+
+    private boolean suffice(List<Member> working, boolean replaceChronic) {
+        return replaceChronic
+                ? working.size() >= group.inSyncMin()
+                : environment.faults().rule().isSpare(working.size(), group.inSyncMin());
     }
 
     /**
@@ -59,7 +73,7 @@ final class HungMembers {
         Member self = hangs.isEmpty() ? null : config.members().get(config.primary());
         if (self == null
                 || group.view().versions().active() < HangReport.FORMAT_VERSION
-                || !hangs.isHung(self.node(), self.device())
+                || !hasFailed(primary, self, hangs)
                 || !primary.hasPromises()
                 || primary.readLeases().areHeldByNonMembers()) {
             return null;
