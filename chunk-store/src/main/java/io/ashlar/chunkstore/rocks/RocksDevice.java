@@ -210,7 +210,7 @@ public final class RocksDevice implements ChunkDevice {
                         dropped,
                         () -> submit(PendingWrite.NOTHING),
                         failure);
-        this.reclaimer = new SpaceReclaimer(config, store, gauge, gate, failure);
+        this.reclaimer = new SpaceReclaimer(config, store, records, gauge, gate, failure);
         this.checkpoints = checkpoints(config, stamp);
         this.syncThread =
                 new SyncThread(

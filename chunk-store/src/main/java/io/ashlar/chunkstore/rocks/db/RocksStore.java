@@ -108,6 +108,9 @@ public final class RocksStore implements AutoCloseable {
     /** How many of the flushes that lacked space have since been repeated successfully. */
     private long flushesRepeated;
 
+    private long compactionBytes;
+    private long discountedBytes;
+
     /**
      * Opens a database, or creates it. Its latest updates may be missing.
      *
@@ -363,10 +366,18 @@ public final class RocksStore implements AutoCloseable {
      * limit would fail flushes, too, so that limit stays out of reach and the headroom that only
      * compactions must leave is set instead.
      */
-    public void limitCompactions(long freeBytes) {
+    public synchronized void limitCompactions(long freeBytes) {
+        compactionBytes = Math.max(0, freeBytes);
         SstFileManager files = deletion.files();
-        files.setCompactionBufferSize(SPACE_LIMIT - files.getTotalSize() - Math.max(0, freeBytes));
+        files.setCompactionBufferSize(
+                SPACE_LIMIT - files.getTotalSize() - compactionBytes - discountedBytes);
         files.setMaxAllowedSpaceUsage(SPACE_LIMIT);
+    }
+
+    /** Exempts deleted keys of this size from the limit, since a compaction does not write them. */
+    public synchronized void discountFromCompactions(long bytes) {
+        discountedBytes = bytes;
+        limitCompactions(compactionBytes);
     }
 
     /** Wakes threads that wait for a flush or a compaction. Only {@link #close} may follow. */

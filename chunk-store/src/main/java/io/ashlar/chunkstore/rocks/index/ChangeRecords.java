@@ -60,7 +60,7 @@ public final class ChangeRecords {
     }
 
     public void forget(Batch batch, PgId pg) {
-        batch.deleteRange(family, Keys.state(pg, GroupRecords.HISTORY_FIELD), end(pg));
+        batch.deleteRange(family, begin(pg), end(pg));
     }
 
     /**
@@ -91,7 +91,13 @@ public final class ChangeRecords {
         return page;
     }
 
-    private static byte[] end(PgId pg) {
+    /** The first key of a group's record and history. */
+    public static byte[] begin(PgId pg) {
+        return Keys.state(pg, GroupRecords.HISTORY_FIELD);
+    }
+
+    /** The key after them. */
+    public static byte[] end(PgId pg) {
         return Keys.state(pg, (byte) (RANGE_FIELD + 1));
     }
 

@@ -157,7 +157,7 @@ public final class GroupRecords implements LogWriter {
         return groups(logFamily);
     }
 
-    Set<PgId> groupsWithState() throws RocksDBException {
+    public Set<PgId> groupsWithState() throws RocksDBException {
         return groups(stateFamily);
     }
 

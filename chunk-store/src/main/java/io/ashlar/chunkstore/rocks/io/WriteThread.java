@@ -237,6 +237,7 @@ public final class WriteThread implements Runnable {
             throw new IOException("a commit is larger than the journal space it was admitted for");
         }
         boolean isDrop = group.getFirst().drops();
+        List<PgId> withoutRecord = recordsDeletedBy(group);
         Snapshot former = null;
         if (isDrop) {
             backlog.apply();
@@ -253,8 +254,8 @@ public final class WriteThread implements Runnable {
             }
             journaledLogs.add(contents);
             backlog.add(contents, index.publish(chunks.changed()));
-            if (isDrop || chunks.hasPacked()) {
-                backlog.apply(); // readers take compressed blocks from RocksDB
+            if (isDrop || !withoutRecord.isEmpty() || chunks.hasPacked()) {
+                backlog.apply(); // compactions and readers of compressed blocks use RocksDB
             }
         } finally {
             gate.unlock();
@@ -262,7 +263,20 @@ public final class WriteThread implements Runnable {
         if (former != null) {
             dropped.add(group.getFirst().ops().getFirst().pg(), former);
         }
+        withoutRecord.forEach(reclaimer::onRecordDeleted);
         checkpoints.afterCommit(batch);
+    }
+
+    private static List<PgId> recordsDeletedBy(List<PendingWrite> group) {
+        List<PgId> groups = new ArrayList<>(0);
+        for (PendingWrite write : group) {
+            for (StoreOp op : write.ops()) {
+                if (op instanceof StoreOp.ForgetChanges || op instanceof StoreOp.DropGroup) {
+                    groups.add(op.pg());
+                }
+            }
+        }
+        return groups;
     }
 
     private static boolean isAllCached(List<PendingWrite> group) {

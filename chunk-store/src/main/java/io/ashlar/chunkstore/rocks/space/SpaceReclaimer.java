@@ -7,6 +7,7 @@ import io.ashlar.chunkstore.rocks.db.Failure;
 import io.ashlar.chunkstore.rocks.db.Keys;
 import io.ashlar.chunkstore.rocks.db.RocksStore;
 import io.ashlar.chunkstore.rocks.db.Threads;
+import io.ashlar.chunkstore.rocks.index.GroupRecords;
 import io.ashlar.chunkstore.rocks.index.IndexGate;
 import io.ashlar.common.PgId;
 import java.io.IOException;
@@ -28,11 +29,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The thread that compacts RocksDB to turn deletions of {@link
- * io.ashlar.chunkstore.rocks.index.PackedBlocks} into free space. RocksDB compacts only in response
- * to writes, so a full device would stay full whatever is deleted. Deletions come in bursts, and
- * each compaction costs a flush that hosts notice. The thread therefore batches each group's
- * requests and, while space is plentiful, waits until deletions have stopped, as when a drained
- * node drops one group after another.
+ * io.ashlar.chunkstore.rocks.index.PackedBlocks} and {@link DeletedRecords} into free space.
+ * RocksDB compacts only in response to writes, so a full device would stay full whatever is
+ * deleted. Deletions come in bursts, and each compaction costs a flush that hosts notice. The
+ * thread therefore batches each group's requests and, while space is plentiful, waits until
+ * deletions have stopped, as when a drained node drops one group after another.
  *
  * <p>While writes are rejected, or space is low after a deletion, it also relocates live data from
  * the oldest blob files, a few at a time ({@link GarbageLimit}), for as long as that frees much
@@ -56,6 +57,10 @@ public final class SpaceReclaimer {
      */
     private static final int WORTH_PART = 10;
 
+    private interface Work {
+        void run() throws RocksDBException, IOException;
+    }
+
     private final long tickNanos;
     private final RocksDB db;
     private final ColumnFamilyHandle family;
@@ -64,6 +69,7 @@ public final class SpaceReclaimer {
     private final IndexGate gate;
     private final Failure failure;
     private final GarbageLimit garbage;
+    private final DeletedRecords deletedRecords;
     private final CompactRangeOptions options =
             new CompactRangeOptions().setExclusiveManualCompaction(false);
     private final CompactRangeOptions moving =
@@ -94,6 +100,7 @@ public final class SpaceReclaimer {
     public SpaceReclaimer(
             DeviceConfig config,
             RocksStore store,
+            GroupRecords records,
             SpaceGauge gauge,
             IndexGate gate,
             Failure failure) {
@@ -107,6 +114,7 @@ public final class SpaceReclaimer {
         this.garbage =
                 new GarbageLimit(
                         db, family, RocksStore.blobFileBytes(config), gauge::indexFreeBytes);
+        this.deletedRecords = new DeletedRecords(store, records, gate);
         this.thread =
                 Thread.ofPlatform()
                         .name("compact-" + config.directory().getFileName())
@@ -124,26 +132,46 @@ public final class SpaceReclaimer {
         }
     }
 
+    /** Schedules a compaction of the group's change record, whose deletion RocksDB has. */
+    public void onRecordDeleted(PgId pg) {
+        deletedRecords.add(pg);
+    }
+
     private void run() {
         while (awaitTick()) {
-            try {
-                if (pausedTicks > 0) {
-                    pausedTicks--;
-                }
-                limitGarbageCollection();
-                if (!store.isFlushStalled()) {
-                    compactRequested();
-                    relocateLiveData();
-                }
-            } catch (RocksDBException | IOException | RuntimeException e) {
-                if (NoSpace.isCauseOf(e) || isTooLarge(e)) {
-                    LOG.debug("no space for a compaction; will retry: {}", e.getMessage());
-                } else if (CorruptBlob.isReportedIn(String.valueOf(e.getMessage()))) {
-                    LOG.debug("a compaction read a corrupt blob; will retry: {}", e.getMessage());
-                } else if (!isClosed()) {
-                    failure.set("compacting failed: " + e, e);
-                }
+            attempt(this::compactRecords);
+            attempt(this::compactBlocks);
+        }
+    }
+
+    private void attempt(Work work) {
+        try {
+            work.run();
+        } catch (RocksDBException | IOException | RuntimeException e) {
+            if (NoSpace.isCauseOf(e) || isTooLarge(e)) {
+                LOG.debug("no space for a compaction; will retry: {}", e.getMessage());
+            } else if (CorruptBlob.isReportedIn(String.valueOf(e.getMessage()))) {
+                LOG.debug("a compaction read a corrupt blob; will retry: {}", e.getMessage());
+            } else if (!isClosed()) {
+                failure.set("compacting failed: " + e, e);
             }
+        }
+    }
+
+    private void compactRecords() throws RocksDBException, IOException {
+        if (!store.isFlushStalled()) {
+            deletedRecords.compact(options);
+        }
+    }
+
+    private void compactBlocks() throws RocksDBException, IOException {
+        if (pausedTicks > 0) {
+            pausedTicks--;
+        }
+        limitGarbageCollection();
+        if (!store.isFlushStalled()) {
+            compactRequested();
+            relocateLiveData();
         }
     }
 
