@@ -189,10 +189,18 @@ public final class FaultDetectors implements FaultView {
         return leases.hasAnswered(peer) && !leases.isLeaving(peer);
     }
 
+    /**
+     * Another node's word does not end an absence: one that restarts with an old view does not list
+     * the nodes that it does not know, and so seems to hear them.
+     */
     private Observation observeAbsence(ProcessId peer) {
-        return !isInService(peer) || !rules.has(Rule.HOLD_DOWN_NODES)
-                ? Observation.UNKNOWN
-                : Observation.faultyIf(!links.isAlive(peer.node()) || leases.hasReleased(peer));
+        if (!isInService(peer) || !rules.has(Rule.HOLD_DOWN_NODES)) {
+            return Observation.UNKNOWN;
+        }
+        if (!links.isAlive(peer.node()) || leases.hasReleased(peer)) {
+            return Observation.FAULTY;
+        }
+        return links.isHeard(peer.node()) ? Observation.HEALTHY : Observation.UNKNOWN;
     }
 
     private NodeWatch.Sighting observe(ProcessId peer) {

@@ -104,7 +104,8 @@ public final class LinkWatch {
         return aliveNanos.containsKey(node);
     }
 
-    private boolean isHeard(NodeId node) {
+    /** Whether this node itself received from that one, as of the last update. */
+    synchronized boolean isHeard(NodeId node) {
         Report report = reports.get(node);
         return report != null && updatedNanos - report.atNanos < timers.get().silenceNanos();
     }

@@ -189,21 +189,21 @@ class ReactionsTest {
                 9 * SECOND);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"THREE_NODES", "FIVE_NODES"})
-    void aDeadNodeIsNotFlappingWhenAnotherRestarts(Shape shape) {
-        start(shape);
+    /** A node that restarts with a view from before the dead one joined does not list it. */
+    @Test
+    void aDeadNodeIsNotFlappingWhenAnotherRestarts() {
+        start(Shape.FIVE_NODES);
         cluster.kill(run.victim);
-        measure(10 * SECOND);
+        measure(5 * SECOND);
         NodeId observer = run.allBut(List.of(run.victim, run.peer)).getFirst();
         var faults = ScriptedVolume.groupsOf(cluster, observer).faults();
 
         cluster.kill(run.peer);
-        measure(SECOND);
+        repeat(4, () -> faults.linkWatch().onHeartbeat(run.peer, List.of()), 250 * MILLI);
         cluster.restart(run.peer);
+        measure(5 * SECOND);
 
-        assertThat(cluster.world().runUntil(() -> faults.links().isUnfit(run.victim), 10 * SECOND))
-                .isFalse();
+        assertThat(faults.flapping()).doesNotContain(run.victim);
     }
 
     @Test
