@@ -165,6 +165,14 @@ public record PgRules(Set<Rule> off) {
         RECORD_BRIDGES_LOGS,
         /** A move between devices copies the change record. */
         RECORD_MOVES,
+        /** A learner gets a widened range even if it has received the range's last entry. */
+        RECORD_WIDENED,
+        /** A change record is held to its budget also while no entry leaves the log. */
+        RECORD_GIVES_WAY,
+        /** The upgrade to format version 6 deletes the change records. */
+        RECORD_RENEWED,
+        /** The scrub of that upgrade compares a group only while it has all its replicas. */
+        UPGRADE_SCRUBS_ALL,
         /** A learner stores its progress only for copies that it has acknowledged. */
         PROGRESS_ACKNOWLEDGED,
         /** A resumed catch-up copies what has changed meanwhile in the chunks that it had done. */

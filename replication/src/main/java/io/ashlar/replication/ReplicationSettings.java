@@ -13,7 +13,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
  * @param joinNanos how often a non-member requests to become a learner
  * @param logEntriesMax entries that a group's log retains for catch-up; uncommitted ones are always
  *     retained
- * @param changedRangesMax the limit of a group's change record, of which it holds at least half
+ * @param changedRangesMax the limit of all change records of a device, however large it is
  * @param copyBytes the size of one catch-up message
  * @param copyBytesInFlight the limit of unacknowledged catch-up bytes per group and learner
  * @param learnBytesInFlight the limit of catch-up bytes in flight to one process, over all groups,
@@ -47,7 +47,7 @@ public record ReplicationSettings(
                     500 * MILLI,
                     500 * MILLI,
                     2_048,
-                    8 << 20,
+                    256 << 20,
                     256 * 1024,
                     4 << 20,
                     32 << 20,

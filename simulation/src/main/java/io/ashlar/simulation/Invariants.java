@@ -43,6 +43,7 @@ final class Invariants implements SimDisk.Observer {
 
     private final SimulatedCluster cluster;
     private final CatchUpCost cost = new CatchUpCost();
+    private boolean expectsInconsistencies;
     private final Map<Log, LogEntry> lastEntries = new HashMap<>();
 
     /** Dropped replicas for which no catch-up has started since. */
@@ -66,6 +67,10 @@ final class Invariants implements SimDisk.Observer {
     void onFounded(ControlState state) {
         formerConfigs.putAll(state.placementGroups());
         cost.onState(state);
+    }
+
+    void expectInconsistencies() {
+        expectsInconsistencies = true;
     }
 
     CatchUpCost cost() {
@@ -468,7 +473,7 @@ final class Invariants implements SimDisk.Observer {
      */
     void checkConsistent(List<ScrubStatus> scrubs) {
         for (ScrubStatus status : scrubs) {
-            if (status.inconsistent() > 0) {
+            if (status.inconsistent() > 0 && !expectsInconsistencies) {
                 throw new Violation("R4", "a scrub saw intact copies that differ: " + status);
             }
         }

@@ -18,6 +18,11 @@ import java.util.function.Consumer;
 
 /** The software of a simulated process: the production code, assembled as in the daemon. */
 public interface NodeProgram {
+    /** Whether its budget for change records is small enough to be reached. */
+    default boolean limitsChangeRecords() {
+        return false;
+    }
+
     /**
      * The volume layer of a process.
      *

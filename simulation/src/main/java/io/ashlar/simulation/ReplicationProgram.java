@@ -112,6 +112,11 @@ public final class ReplicationProgram implements NodeProgram {
                 random.pick(List.of(1L << 20, 1L << 30)));
     }
 
+    @Override
+    public boolean limitsChangeRecords() {
+        return settings.changedRangesMax() < ReplicationSettings.DEFAULT.changedRangesMax();
+    }
+
     /** The production timeouts, with limits small enough to be reached. */
     public static ReplicationSettings settings(long seed) {
         SimRandom random = new SimRandom(seed ^ 0x2545F491L);

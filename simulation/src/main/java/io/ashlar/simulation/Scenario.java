@@ -8,6 +8,7 @@ import io.ashlar.simulation.world.SimControlLog;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimWorld;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -619,23 +620,16 @@ public enum Scenario {
                             FaultKind.FREEZE_VIEW,
                             FaultKind.SPLIT_BESIDE_BLIND_NODE))),
     /** Absences that overlap and outlast the logs, while primaries change and replicas move. */
-    LONG_ABSENCES(
+    LONG_ABSENCES(drawn -> longAbsences(drawn), drawn -> restless(shortLogs(drawn))),
+    /** The same on disks that fill up, with change records that become coarser and are deleted. */
+    LIMITED_RECORDS(
+            drawn -> longAbsences(drawn, FaultKind.FILL_DISK),
+            drawn -> restless(shortLogs(drawn)).withChangedRangesMax(32)),
+    /** The same across the upgrade that deletes the change records of format version 5. */
+    UPGRADED_RECORDS(
             drawn -> {
-                Options busy = hectic(drawn.on(new Options.Cluster(4, 2, 4, 1, 1)));
-                return busy.under(
-                                busy.load()
-                                        .busy(4, 20 * SimWorld.MILLI, 0.8, SimWorld.SECOND)
-                                        .comparing(1, 0)
-                                        .withChunksPerVolume(6))
-                        .withFaults(
-                                1_500 * SimWorld.MILLI,
-                                6 * SimWorld.SECOND,
-                                FaultKind.KILL,
-                                FaultKind.KILL_TEACHER,
-                                FaultKind.POWER_CUT,
-                                FaultKind.BREAK_STREAMS,
-                                FaultKind.PREFER_ANOTHER,
-                                FaultKind.MOVE_REPLICAS);
+                Options absent = longAbsences(drawn, FaultKind.UPGRADE_NODE);
+                return absent.with(absent.operation().withFirstFormat(5));
             },
             drawn -> restless(shortLogs(drawn)));
 
@@ -935,6 +929,29 @@ public enum Scenario {
         ReplicationSettings shipped = ReplicationSettings.DEFAULT;
         return drawn.withLimits(
                 shipped.logEntriesMax(), drawn.copyBytes(), drawn.copyBytesInFlight());
+    }
+
+    private static Options longAbsences(Options drawn, FaultKind... more) {
+        List<FaultKind> kinds =
+                new ArrayList<>(
+                        List.of(
+                                FaultKind.KILL,
+                                FaultKind.KILL_TEACHER,
+                                FaultKind.POWER_CUT,
+                                FaultKind.BREAK_STREAMS,
+                                FaultKind.PREFER_ANOTHER,
+                                FaultKind.MOVE_REPLICAS));
+        kinds.addAll(List.of(more));
+        Options busy = hectic(drawn.on(new Options.Cluster(4, 2, 4, 1, 1)));
+        return busy.under(
+                        busy.load()
+                                .busy(4, 20 * SimWorld.MILLI, 0.8, SimWorld.SECOND)
+                                .comparing(1, 0)
+                                .withChunksPerVolume(6))
+                .withFaults(
+                        1_500 * SimWorld.MILLI,
+                        6 * SimWorld.SECOND,
+                        kinds.toArray(FaultKind[]::new));
     }
 
     private static ReplicationSettings shortLogs(ReplicationSettings drawn) {

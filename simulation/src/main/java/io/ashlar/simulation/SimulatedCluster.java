@@ -135,6 +135,9 @@ public final class SimulatedCluster
         this.regions = founding.regions();
         fences.onState(log.newest());
         invariants.onFounded(log.newest());
+        if (program.limitsChangeRecords()) {
+            invariants.cost().onRecordsLimited();
+        }
         log.observe(invariants::onState);
         log.observe(new JobInvariants()::onState);
         log.observe(new LayerInvariants(this, log.newest())::onState);
@@ -984,9 +987,9 @@ public final class SimulatedCluster
         }
     }
 
-    /** Exempts the run from the check for needless comparisons, for a test that causes some. */
-    public void expectComparisons() {
-        invariants.cost().onRecordsLost();
+    /** A test has made intact replicas differ, so a scrub may find that. */
+    public void expectInconsistencies() {
+        invariants.expectInconsistencies();
     }
 
     /** Cuts power to all nodes at once, and restarts them. */

@@ -55,6 +55,11 @@ public final class VolumeProgram implements NodeProgram {
     }
 
     @Override
+    public boolean limitsChangeRecords() {
+        return replication.limitsChangeRecords();
+    }
+
+    @Override
     public Running start(
             SimProcess process,
             SimTransport transport,

@@ -13,6 +13,7 @@ import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.jobs.JobRecord.State;
+import io.ashlar.metadata.jobs.UpgradeScrub;
 import io.ashlar.metadata.jobs.rules.VolumeJobs;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.JobStamp;
@@ -315,7 +316,13 @@ final class JobController {
         if (scrub.volume().isPresent() && !state.volumes().containsKey(scrub.volume().get())) {
             return new Progress(State.FAILED, job.left().size(), VolumeJobs.DELETED);
         }
-        return byGroup(job);
+        boolean waits =
+                state.placementGroups().keySet().stream()
+                        .anyMatch(pg ->
+                                job.left().contains(pg) && UpgradeScrub.waits(state, job, pg));
+        return waits
+                ? Progress.running(job.left().size(), "waits for groups that lack a replica")
+                : byGroup(job);
     }
 
     private Progress flatten(JobRecord job, VolumeId id, long since) {

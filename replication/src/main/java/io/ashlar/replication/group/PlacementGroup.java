@@ -11,6 +11,7 @@ import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.jobs.JobBoard;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.jobs.UpgradeScrub;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.replication.GroupStatus;
 import io.ashlar.replication.MoveOutcome;
@@ -28,6 +29,7 @@ import io.ashlar.replication.group.primary.Primary;
 import io.ashlar.replication.group.primary.RequestOrigin;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Proposals;
+import io.ashlar.replication.group.replica.Recording;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.secondary.Follower;
 import io.ashlar.replication.group.secondary.LocalReads;
@@ -36,6 +38,7 @@ import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
 import io.ashlar.replication.wire.CatchUpMessage;
 import io.ashlar.replication.wire.GroupMessage;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +85,10 @@ public final class PlacementGroup {
 
     private @Nullable PgConfig config;
     private long epoch;
+
+    /** As in the view, which the replica needs before the context exists. */
+    private int formatVersion;
+
     private @Nullable Primary primary;
     private final Proposals proposals;
     private final GroupContext context;
@@ -124,6 +131,7 @@ public final class PlacementGroup {
         this.environment = environment;
         this.shard = shard;
         this.device = new ReplicaDevice(holder, shard);
+        this.formatVersion = view.versions().active();
         this.replica =
                 new Replica(
                         id,
@@ -131,7 +139,10 @@ public final class PlacementGroup {
                         shard,
                         environment.settings(),
                         environment.rules(),
-                        this::keepsChanges);
+                        new Recording(
+                                this::keepsChanges,
+                                () -> formatVersion,
+                                environment.changeBudget()));
         this.proposals = new Proposals(id, environment, shard, replica, this::settleProposals);
         this.context =
                 new GroupContext(
@@ -239,7 +250,9 @@ public final class PlacementGroup {
         for (JobRecord job : state.jobs().all().values()) {
             if (job.kind() instanceof JobKind.Scrub(var volume, boolean deep)
                     && job.isRunning()
-                    && job.left().contains(id)) {
+                    && job.left().contains(id)
+                    && !(UpgradeScrub.waits(state, job, id)
+                            && environment.rules().has(Rule.UPGRADE_SCRUBS_ALL))) {
                 return new ScrubRecord.Order(job.id(), volume, deep);
             }
         }
@@ -324,12 +337,15 @@ public final class PlacementGroup {
         markActive();
         ControlState former = context.view();
         context.onView(newer);
-        if (newer.jobs() != jobsSeen) {
+        if (newer.versions().active() != formatVersion) {
+            onFormatVersion(newer.versions().active());
+        }
+        PgConfig next = newer.placementGroups().get(id);
+        if (newer.jobs() != jobsSeen || (hasJob && !Objects.equals(next, config))) {
             jobsSeen = newer.jobs();
             hasJob = newer.jobs().open().anyMatch(job -> job.left().contains(id));
             scrubRecord.want(wantedScrub(newer));
         }
-        PgConfig next = newer.placementGroups().get(id);
         if (next != null && !next.equals(config)) {
             boolean isFirst = config == null;
             boolean changed = config == null || next.epoch() > config.epoch();
@@ -352,6 +368,13 @@ public final class PlacementGroup {
             primary.onView(former);
         }
         messages.onView();
+    }
+
+    /** The answer to an earlier join request could bring a change record from before. */
+    private void onFormatVersion(int active) {
+        formatVersion = active;
+        follower.learning().forgetJoins();
+        replica.changes().onFormatVersion();
     }
 
     /**
@@ -457,7 +480,7 @@ public final class PlacementGroup {
     private void propose(Change change, @Nullable ProcessId against) {
         proposals.propose(
                 change,
-                java.util.Objects.requireNonNull(config).epoch(),
+                Objects.requireNonNull(config).epoch(),
                 against,
                 (context.mayCache() || !replica.isFsynced())
                         && environment.rules().has(Rule.SHRINK_FORCES),
@@ -479,6 +502,13 @@ public final class PlacementGroup {
         if (isIdle) {
             isIdle = false;
             onActive.run();
+        }
+    }
+
+    /** Call it regularly, also while the group is idle. */
+    public void limitChangeRecord() {
+        if (config != null && environment.rules().has(Rule.RECORD_GIVES_WAY)) {
+            replica.changes().limit();
         }
     }
 

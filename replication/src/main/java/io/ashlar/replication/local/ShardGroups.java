@@ -413,6 +413,7 @@ final class ShardGroups {
                 group.onTick();
             }
             if (count % STATUS_TICKS == 0) {
+                group.limitChangeRecord();
                 slot.status = group.status();
                 slot.scrub = group.scrubStatus();
                 slot.encoded = group.coding().map(Coding::space).orElse(EncodedSpace.NONE);

@@ -39,6 +39,7 @@ import io.ashlar.replication.client.GroupClients;
 import io.ashlar.replication.faults.FaultDetectors;
 import io.ashlar.replication.faults.LatencyMonitor;
 import io.ashlar.replication.group.PlacementGroup;
+import io.ashlar.replication.group.shared.ChangeBudget;
 import io.ashlar.replication.group.shared.CodingServices;
 import io.ashlar.replication.group.shared.CopyBudget;
 import io.ashlar.replication.group.shared.DiskBudget;
@@ -171,6 +172,7 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
                         device ->
                                 disks.computeIfAbsent(
                                         device, _ -> new DiskBudget(clock, copies, scrub)),
+                        new ChangeBudget(settings.changedRangesMax()),
                         new Turns<>(FILLS_PER_SOURCE_MAX),
                         images,
                         codingServices(transport, metadata, loader),

@@ -172,7 +172,9 @@ final class ReplicaSplit {
             ops.add(
                     new StoreOp.PutHistory(
                             child,
-                            cursor.isAtEnd() ? contents.history() : ChangeHistory.NONE.encode()));
+                            cursor.isAtEnd()
+                                    ? contents.history()
+                                    : ChangeHistory.NONE.encode(false)));
             device.write(
                     ops,
                     executor,

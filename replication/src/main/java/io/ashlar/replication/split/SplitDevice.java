@@ -4,6 +4,7 @@ import io.ashlar.chunkstore.ChangedRange;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.chunkstore.GroupContents;
+import io.ashlar.chunkstore.IndexSpace;
 import io.ashlar.chunkstore.Inspection;
 import io.ashlar.chunkstore.QueueActivity;
 import io.ashlar.chunkstore.ReadResult;
@@ -387,6 +388,11 @@ public final class SplitDevice implements ChunkDevice {
     @Override
     public DeviceClass detectedClass() {
         return device.detectedClass();
+    }
+
+    @Override
+    public Optional<IndexSpace> indexSpace() {
+        return device.indexSpace();
     }
 
     @Override

@@ -22,7 +22,13 @@ public record ChangeHistory(List<Run> runs, long ranges) {
     /** Beyond this, the oldest runs are dropped. Each change of the group's members begins one. */
     static final int RUNS_MAX = 1_024;
 
+    /** A record that was begun under an earlier format version may have a gap. */
+    public static final int TRUSTED_FORMAT_VERSION = 6;
+
     private static final int VERSION = 1;
+
+    /** The same layout, for a record that was begun under {@link #TRUSTED_FORMAT_VERSION}. */
+    private static final int TRUSTED_VERSION = 2;
 
     /** Consecutive entries of one epoch. */
     public record Run(long epoch, long first, long last) {}
@@ -75,16 +81,21 @@ public record ChangeHistory(List<Run> runs, long ranges) {
     }
 
     /** Stored format: version, history. */
-    public Payload encode() {
+    public Payload encode(boolean isTrusted) {
         ByteBuf out = Unpooled.buffer();
-        write(out.writeByte(VERSION));
+        write(out.writeByte(isTrusted ? TRUSTED_VERSION : VERSION));
         return Payload.of(ByteBufUtil.getBytes(out));
     }
 
     /** A record of a newer version counts as absent. */
     public static ChangeHistory decode(Payload stored) {
         ByteBuf in = Unpooled.wrappedBuffer(stored.array(), stored.offset(), stored.length());
-        return in.isReadable() && Wire.readByte(in) == VERSION ? read(in) : NONE;
+        int version = in.isReadable() ? Wire.readByte(in) : 0;
+        return version == VERSION || version == TRUSTED_VERSION ? read(in) : NONE;
+    }
+
+    public static boolean isTrusted(Payload stored) {
+        return stored.length() > 0 && stored.array()[stored.offset()] == TRUSTED_VERSION;
     }
 
     void write(ByteBuf out) {

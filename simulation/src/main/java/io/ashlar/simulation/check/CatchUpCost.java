@@ -8,15 +8,16 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
+import io.ashlar.common.Sizes;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.state.CachedWrites;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.replication.PeerMessage;
-import io.ashlar.replication.wire.CatchUpMessage;
 import io.ashlar.replication.wire.CatchUpMessage.HashRequest;
 import io.ashlar.replication.wire.CatchUpMessage.ResumableJoin;
 import io.ashlar.replication.wire.CatchUpMessage.ResumableStart;
+import io.ashlar.replication.wire.ChangeHistory;
 import io.ashlar.replication.wire.GroupMessage;
 import io.ashlar.replication.wire.GroupMessage.Copy;
 import io.ashlar.replication.wire.GroupMessage.Join;
@@ -30,8 +31,9 @@ import java.util.UUID;
 /**
  * The invariant <em>cost</em> of docs/protocol.md. A catch-up reads and copies a block at most
  * once, and only if an entry above the replica's commit point has changed it. It may compare
- * instead only if the replica's node has ceased to be a target, or logs have lost committed
- * entries.
+ * instead only if the replica's node has ceased to be a target, logs have lost committed entries,
+ * or an upgrade has deleted the change records. With a small budget for those, it may also compare,
+ * and copy a changed block's whole MiB.
  */
 public final class CatchUpCost {
     private record Seat(PgId pg, NodeId node) {}
@@ -69,9 +71,10 @@ public final class CatchUpCost {
     private boolean hasRebooted;
     private boolean hasLostHistory;
     private boolean hadNoRecords;
+    private int grainBlocks = 1;
 
     public void onState(ControlState state) {
-        hadNoRecords |= state.versions().active() < CatchUpMessage.FORMAT_VERSION;
+        hadNoRecords |= state.versions().active() < ChangeHistory.TRUSTED_FORMAT_VERSION;
         hasCached |=
                 state.pools().keySet().stream().anyMatch(pool -> CachedWrites.mayBeIn(state, pool));
         state.nodes().values().forEach(node -> boots.add(node.bootId()));
@@ -105,9 +108,10 @@ public final class CatchUpCost {
         hasLostHistory = true;
     }
 
-    /** Change records are absent for a reason that the control state does not show. */
-    public void onRecordsLost() {
+    /** Change records may become coarser, and be deleted. */
+    public void onRecordsLimited() {
         hadNoRecords = true;
+        grainBlocks = (1 << 20) / Sizes.BLOCK_BYTES;
     }
 
     private boolean mayHaveLostEntries() {
@@ -203,11 +207,12 @@ public final class CatchUpCost {
     }
 
     private boolean hasChanged(Block block, long since) {
+        int grain = block.number / grainBlocks;
         return since == 0
                 || changesOf(block.pool, block.chunk).entrySet().stream()
                         .anyMatch(change ->
                                 change.getValue() > since
-                                        && change.getKey().first() <= block.number
-                                        && block.number < change.getKey().end());
+                                        && change.getKey().first() / grainBlocks <= grain
+                                        && grain <= (change.getKey().end() - 1) / grainBlocks);
     }
 }

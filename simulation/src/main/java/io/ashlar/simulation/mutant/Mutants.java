@@ -97,6 +97,9 @@ public final class Mutants {
         tests.put(PgRules.Rule.RECORD_ADJOINS_LOG, "ChangeRecordTest");
         tests.put(PgRules.Rule.RECORD_REACHES, "CatchUpRulesTest");
         tests.put(PgRules.Rule.RECORD_BRIDGES_LOGS, "CatchUpRulesTest");
+        tests.put(PgRules.Rule.RECORD_GIVES_WAY, "RecordBudgetTest");
+        tests.put(PgRules.Rule.RECORD_RENEWED, "RecordUpgradeTest");
+        tests.put(PgRules.Rule.UPGRADE_SCRUBS_ALL, "RecordUpgradeTest");
         tests.put(PgRules.Rule.ERASE_HELD, "CatchUpRulesTest");
         tests.put(PgRules.Rule.RECONCILE_WHOLE, "CatchUpRulesTest");
 
@@ -309,6 +312,11 @@ public final class Mutants {
                             PgRules.Rule.RECORD_MOVES,
                             "a move between devices leaves the change record behind",
                             Scenario.LONG_ABSENCES,
+                            400),
+                    Mutant.of(
+                            PgRules.Rule.RECORD_WIDENED,
+                            "a new entry hides the missed blocks of a widened range",
+                            Scenario.LIMITED_RECORDS,
                             400),
                     Mutant.of(
                             PgRules.Rule.PROGRESS_ACKNOWLEDGED,

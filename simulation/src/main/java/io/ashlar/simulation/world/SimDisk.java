@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -551,5 +552,17 @@ public final class SimDisk {
             }
         }
         return digests;
+    }
+
+    /** The number of ranges in a group's change record. */
+    public int changedRanges(PgId pg) {
+        return cached(pg).changes(Optional.empty(), Integer.MAX_VALUE).size();
+    }
+
+    /** Leaves a gap in a group's change record: its ranges go, and its history stays. */
+    public void loseChangedRanges(PgId pg) {
+        var history = new StoreOp.PutHistory(pg, cached(pg).contents().history());
+        apply(List.of(new StoreOp.ForgetChanges(pg), history));
+        sync();
     }
 }

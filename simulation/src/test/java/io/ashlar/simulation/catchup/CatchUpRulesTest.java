@@ -45,9 +45,8 @@ final class CatchUpRulesTest {
                 new CatchUpRig(
                         SEED,
                         calm(3),
-                        SETTINGS.withChangedRangesMax(100),
+                        SETTINGS.withChangedRangesMax(CHUNKS - 1),
                         rules(Rule.RECORD_REACHES, isKept));
-        rig.cluster.expectComparisons();
         VolumeId volume = rig.fill("pool", CHUNKS);
         rig.stop(THIRD);
         rig.scatter(volume, CHUNKS, 250);

@@ -1,8 +1,11 @@
 package io.ashlar.metadata.cluster.rules;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Versions;
+import io.ashlar.metadata.jobs.rules.JobRules;
 import io.ashlar.metadata.jobs.rules.VolumeJobs;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
@@ -13,6 +16,7 @@ import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -76,7 +80,18 @@ public final class UpgradeRules {
         }
         ControlState next =
                 state.withVersions(versions.withActive(command.format())).at(step.index());
-        return step.applied(command.format() >= 3 ? VolumeJobs.withoutOrphans(next) : next);
+        next = command.format() >= 3 ? VolumeJobs.withoutOrphans(next) : next;
+        if (!step.isVersion6() && step.on(next).isVersion6()) {
+            next = JobRules.scrubAfterUpgrade(step.on(withCatchUpsEnded(next, step.index())));
+        }
+        return step.applied(next);
+    }
+
+    /** Learners start again, since they may depend on a change record that has a gap. */
+    private static ControlState withCatchUpsEnded(ControlState state, long index) {
+        TreeMap<PgId, PgConfig> groups = new TreeMap<>(state.placementGroups());
+        groups.replaceAll((_, group) -> group.with().targetsIndex(index).build());
+        return state.withPlacementGroups(groups);
     }
 
     private static String named(List<NodeId> nodes) {

@@ -3,6 +3,7 @@ package io.ashlar.metadata.jobs.rules;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.access.AuditEntry;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.GroupSet;
 import io.ashlar.metadata.cluster.NodeRecord;
@@ -12,6 +13,7 @@ import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.jobs.JobRecord.State;
+import io.ashlar.metadata.jobs.UpgradeScrub;
 import io.ashlar.metadata.model.JobStamp;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.rules.Refusals;
@@ -123,6 +125,28 @@ public final class JobRules {
             throw Rejection.stale("there are no placement groups yet; nothing can be scrubbed");
         }
         return begin(step, kind, GroupSet.of(groups), stamp);
+    }
+
+    /** Starts the {@link UpgradeScrub}. It replaces an open deep scrub of everything. */
+    public static ControlState scrubAfterUpgrade(Step step) {
+        ControlState state = step.state();
+        List<PgId> groups = groups(state, null);
+        if (groups.isEmpty() || state.volumes().isEmpty()) {
+            return state;
+        }
+        var stamp = new JobStamp(state.nodes().firstKey(), latestMillis(state), false);
+        Optional<JobRecord> open = state.jobs().openLike(UpgradeScrub.KIND);
+        if (open.isPresent()) {
+            String reason = "the upgrade has started it again";
+            state = with(state, open.get().ended(State.CANCELLED, reason, stamp, step.index()));
+        }
+        return begin(step.on(state), UpgradeScrub.KIND, GroupSet.of(groups), stamp).state();
+    }
+
+    /** The state machine has no clock, so this is the latest time that it knows. */
+    static long latestMillis(ControlState state) {
+        List<AuditEntry> audit = state.administration().audit();
+        return audit.isEmpty() ? 0 : audit.getLast().millis();
     }
 
     static List<PgId> groups(ControlState state, @Nullable Integer pool) {

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.jobs.rules;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.access.AuditEntry;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.model.JobStamp;
@@ -9,7 +8,6 @@ import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ProjectView;
 import io.ashlar.metadata.volumes.VolumeRecord;
-import java.util.List;
 
 /** Ends jobs together with their volume, from format version 3 on. */
 public final class VolumeJobs {
@@ -56,11 +54,8 @@ public final class VolumeJobs {
         return next;
     }
 
-    /** The state machine has no clock, so this is the latest time that it knows. */
     private static JobStamp stamp(ControlState state, JobRecord job) {
-        List<AuditEntry> audit = state.administration().audit();
-        long millis =
-                Math.max(job.started().millis(), audit.isEmpty() ? 0 : audit.getLast().millis());
+        long millis = Math.max(job.started().millis(), JobRules.latestMillis(state));
         return new JobStamp(job.started().node(), millis, false);
     }
 }

@@ -1,9 +1,11 @@
 package io.ashlar.replication.group.catchup;
 
+import io.ashlar.chunkstore.ChangedRange;
 import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.Sizes;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.group.replica.ChangeCursor;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.wire.CatchUpProgress;
@@ -61,6 +63,23 @@ final class MissedBlocks implements PieceSource {
         }
     }
 
+    /**
+     * The learner has received a later entry's own blocks, but not the others of a widened range.
+     */
+    private void addRecorded(ChangedRange change) {
+        BlockRange range = change.range();
+        long sequence =
+                group.replica().changes().hasWidenedSince(firstSequence)
+                        ? Math.min(change.sequence(), firstSequence - 1)
+                        : change.sequence();
+        VolumeRecord volume = group.view().volumes().get(range.chunk().volume());
+        int end =
+                volume == null || range.chunk().isStripeMap()
+                        ? range.end()
+                        : Math.min(range.end(), volume.chunkBytes() / Sizes.BLOCK_BYTES);
+        addIfMissed(new BlockRange(range.chunk(), range.first(), end - range.first()), sequence);
+    }
+
     /** After a split, the log and the record also name the chunks of other groups. */
     private void add(BlockRange range) {
         ChunkId chunk = range.chunk();
@@ -76,7 +95,7 @@ final class MissedBlocks implements PieceSource {
             return;
         }
         cursor.next(page -> {
-            page.forEach(change -> addIfMissed(change.range(), change.sequence()));
+            page.forEach(this::addRecorded);
             done.accept(
                     takeBefore(
                             cursor.isAtEnd()

@@ -4,6 +4,7 @@ import io.ashlar.chunkstore.ChangedRange;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.chunkstore.GroupContents;
+import io.ashlar.chunkstore.IndexSpace;
 import io.ashlar.chunkstore.Inspection;
 import io.ashlar.chunkstore.ReadResult;
 import io.ashlar.chunkstore.Space;
@@ -221,6 +222,11 @@ public final class ReplicaDevice implements ChunkDevice {
     @Override
     public DeviceClass detectedClass() {
         return current.device.detectedClass();
+    }
+
+    @Override
+    public Optional<IndexSpace> indexSpace() {
+        return current.device.indexSpace();
     }
 
     @Override

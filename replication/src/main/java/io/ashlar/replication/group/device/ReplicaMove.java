@@ -14,6 +14,7 @@ import io.ashlar.replication.group.replica.LearnState;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -123,14 +124,13 @@ final class ReplicaMove implements Mirror.Listener {
             if (state != State.COPYING) {
                 return;
             }
-            if (record.generation() != generation || record.storedHistory().runs().isEmpty()) {
+            Optional<StoreOp> history = record.storedHistory();
+            if (record.generation() != generation || history.isEmpty()) {
                 copier.start();
                 return;
             }
             mirror.writeToTarget(
-                    List.of(
-                            new StoreOp.NoteChanges(group.id(), page, true),
-                            new StoreOp.PutHistory(group.id(), record.storedHistory().encode())),
+                    List.of(new StoreOp.NoteChanges(group.id(), page, true), history.get()),
                     cursor.isAtEnd()
                             ? copier::start
                             : () -> copyChanges(record, cursor, generation));

@@ -317,7 +317,7 @@ public final class Scrub extends Job<Scrub.Comparison> {
         }
 
         private void onCompared(Piece piece, long bytes, Step step) {
-            if (hasEnded()) {
+            if (!isActive()) {
                 return;
             }
             if (piece.isLast()) {

@@ -5,6 +5,7 @@ import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.GroupContents;
 import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.chunkstore.StoreOp;
+import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
@@ -16,6 +17,7 @@ import io.ashlar.replication.wire.CatchUpProgress;
 import io.ashlar.replication.wire.ChangeHistory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -26,17 +28,14 @@ import java.util.function.Consumer;
  * <p>Invariants:
  *
  * <ul>
- *   <li>The range of every entry after the first one of {@code history} is in the log or the
- *       record. For a learner, that holds only up to the positions of its progress.
+ *   <li>The range of every entry after the first one of {@code history} is in the log, or within
+ *       one of the record. For a learner, that holds only up to the positions of its progress.
  *   <li>One batch stores an entry's range and truncates the log. The log in memory keeps the entry
  *       until that has succeeded.
  *   <li>A stored history counts only if it adjoins the stored log.
  * </ul>
  */
 public final class ChangeRecord {
-    /** A device that is not writable keeps only this part of the limit. */
-    private static final int FULL_DEVICE_PART = 64;
-
     /** Writes a batch in order with the replica's other writes. */
     interface Writer {
         void write(List<StoreOp> ops, Consumer<Boolean> done);
@@ -47,8 +46,16 @@ public final class ChangeRecord {
     private final Shard shard;
     private final ReplicationSettings settings;
     private final PgRules rules;
+    private final Recording recording;
     private final Writer writer;
+    private final RecordSize size;
     private ChangeHistory history = ChangeHistory.NONE;
+
+    /** Whether the record was begun under {@link ChangeHistory#TRUSTED_FORMAT_VERSION} or later. */
+    private boolean isTrusted;
+
+    /** The last entry whose range this process has widened, or 0. */
+    private long widenedSequence;
 
     /** Whether the device may have a history or ranges, valid or not. */
     private boolean isStored;
@@ -56,7 +63,6 @@ public final class ChangeRecord {
     /** The entries of the {@link #note} in flight, if any. */
     private List<LogEntry> noting = List.of();
 
-    private boolean isCounting;
     private long generation;
 
     ChangeRecord(
@@ -65,38 +71,67 @@ public final class ChangeRecord {
             Shard shard,
             ReplicationSettings settings,
             PgRules rules,
+            Recording recording,
             Writer writer) {
         this.pg = pg;
         this.device = device;
         this.shard = shard;
         this.settings = settings;
         this.rules = rules;
+        this.recording = recording;
         this.writer = writer;
+        this.size = new RecordSize(pg, device, recording.budget(), this::cursor, this::limit);
     }
 
     /** Takes over what the device has, after the replica was loaded or dropped. */
     void load(GroupContents contents) {
         ChangeHistory stored = ChangeHistory.decode(contents.history());
         boolean isValid = stored.adjoins(contents.log()) || !rules.has(Rule.RECORD_ADJOINS_LOG);
-        reset(isValid ? stored : ChangeHistory.NONE);
+        isTrusted = ChangeHistory.isTrusted(contents.history());
+        reset(isValid && !isDistrusted() ? stored : ChangeHistory.NONE);
         isStored = contents.history().length() > 0;
     }
 
     private void reset(ChangeHistory next) {
         history = next;
         noting = List.of();
-        isCounting = false;
+        size.reset(next.ranges());
         generation++;
+    }
+
+    private boolean isFormatTrusted() {
+        return recording.formatVersion().getAsInt() >= ChangeHistory.TRUSTED_FORMAT_VERSION;
+    }
+
+    private boolean isDistrusted() {
+        return !isTrusted && isFormatTrusted() && rules.has(Rule.RECORD_RENEWED);
+    }
+
+    /** Deletes a record from before the present format version, which may have a gap. */
+    public void onFormatVersion() {
+        if (isDistrusted()) {
+            forget();
+        }
     }
 
     /** The entries that the record covers. */
     public ChangeHistory history() {
-        return history;
+        return new ChangeHistory(history.runs(), size.ranges());
     }
 
-    /** The history as the device will have it, if it accepts the truncation in flight. */
-    public ChangeHistory storedHistory() {
-        return history.with(noting, 0);
+    /**
+     * Stores the history as the device will have it, if it accepts the truncation in flight. Empty
+     * if there is no record.
+     */
+    public Optional<StoreOp> storedHistory() {
+        return Optional.of(history.with(noting, 0))
+                .filter(stored -> !stored.runs().isEmpty())
+                .map(this::putHistory);
+    }
+
+    /** Whether the range of this entry or a later one was widened, and so includes other blocks. */
+    public boolean hasWidenedSince(long sequence) {
+        return widenedSequence >= sequence && rules.has(Rule.RECORD_WIDENED);
     }
 
     /** The number of entries that the truncation in flight removes from the log. */
@@ -136,10 +171,12 @@ public final class ChangeRecord {
         List<ChangedRange> ranges = rangesOf(entries.subList(0, entries.size() - 1));
         List<StoreOp> ops = new ArrayList<>();
         if (isEmpty()) {
+            isTrusted = isFormatTrusted();
             ops.add(new StoreOp.ForgetChanges(pg));
         }
         ops.add(new StoreOp.NoteChanges(pg, ranges, false));
-        ops.add(putHistory(history.with(entries, ranges.size())));
+        size.onNoted(ranges.size());
+        ops.add(putHistory(history.with(entries, 0)));
         ops.add(new StoreOp.TrimLog(pg, entries.getLast().sequence() - 1));
         isStored = true;
         noting = entries;
@@ -152,9 +189,9 @@ public final class ChangeRecord {
                     }
                     noting = List.of();
                     if (stored) {
-                        history = history.with(entries, ranges.size());
+                        history = history.with(entries, 0);
+                        limit();
                         done.run();
-                        countIfLarge();
                     }
                 });
     }
@@ -163,7 +200,11 @@ public final class ChangeRecord {
         List<ChangedRange> ranges = new ArrayList<>(entries.size());
         for (LogEntry entry : entries) {
             if (isRecorded(entry.kind())) {
-                ranges.add(new ChangedRange(entry.range(), entry.sequence()));
+                BlockRange range = size.widen(entry.range());
+                if (!range.equals(entry.range())) {
+                    widenedSequence = Math.max(widenedSequence, entry.sequence());
+                }
+                ranges.add(new ChangedRange(range, entry.sequence()));
             }
         }
         return ranges;
@@ -174,7 +215,8 @@ public final class ChangeRecord {
     }
 
     private StoreOp putHistory(ChangeHistory stored) {
-        return new StoreOp.PutHistory(pg, stored.encode());
+        return new StoreOp.PutHistory(
+                pg, new ChangeHistory(stored.runs(), size.ranges()).encode(isTrusted));
     }
 
     /** Deletes the record, if there is one. */
@@ -182,7 +224,7 @@ public final class ChangeRecord {
         if (isStored) {
             isStored = false;
             reset(ChangeHistory.NONE);
-            writer.write(List.of(new StoreOp.ForgetChanges(pg)), _ -> {});
+            writer.write(List.of(new StoreOp.ForgetChanges(pg)), stored -> isStored |= !stored);
         }
     }
 
@@ -197,6 +239,7 @@ public final class ChangeRecord {
         long position = start.start().match();
         StoreOp forget = new StoreOp.ForgetChanges(pg);
         isStored = !primarys.runs().isEmpty();
+        isTrusted = isFormatTrusted();
         if (!isStored || position == 0 || log.isEmpty()) {
             reset(primarys);
             return isStored ? List.of(forget, putHistory(history)) : List.of(forget);
@@ -207,7 +250,7 @@ public final class ChangeRecord {
         if (rules.has(Rule.RECORD_BRIDGES_LOGS)) {
             ops.add(new StoreOp.NoteChanges(pg, ranges, false));
         }
-        ChangeHistory own = history.with(log.subList(0, 1), ranges.size());
+        ChangeHistory own = history().with(log.subList(0, 1), ranges.size());
         reset(primarys.limitedTo(own));
         ops.add(putHistory(history));
         return ops;
@@ -216,51 +259,17 @@ public final class ChangeRecord {
     /** Stores a page of the primary's record. */
     public void receive(List<ChangedRange> page, Consumer<Boolean> done) {
         isStored = true;
+        size.onNoted(page.size());
         writer.write(List.of(new StoreOp.NoteChanges(pg, page, true)), done);
     }
 
     /**
-     * Enforces the limit. A repeated range takes no space, so the record is counted first. It is
-     * deleted at half of the limit, so that counts are rare.
+     * Keeps the record within its device's budget, and deletes ranges that have no history. Call it
+     * regularly, since the budget shrinks on a device that accepts no more writes.
      */
-    private void countIfLarge() {
-        long limit =
-                settings.changedRangesMax() / (device.space().writable() ? 1 : FULL_DEVICE_PART);
-        if (history.ranges() > limit && !isCounting) {
-            isCounting = true;
-            new Count(limit / 2).next();
-        }
-    }
-
-    private final class Count {
-        private final ChangeCursor cursor = cursor();
-        private final long began = generation;
-        private final long boundBefore = history.ranges();
-        private final long max;
-        private long ranges;
-
-        Count(long max) {
-            this.max = max;
-        }
-
-        void next() {
-            cursor.next(this::onPage);
-        }
-
-        private void onPage(List<ChangedRange> page) {
-            if (generation != began) {
-                return;
-            }
-            ranges += page.size();
-            if (ranges > max) {
-                forget();
-            } else if (cursor.isAtEnd()) {
-                isCounting = false;
-                history =
-                        new ChangeHistory(history.runs(), history.ranges() - boundBefore + ranges);
-            } else {
-                next();
-            }
+    public void limit() {
+        if (isStored && device.failure().isEmpty() && (isEmpty() ? !isNoting() : !size.fits())) {
+            forget();
         }
     }
 }

@@ -75,24 +75,27 @@ public final class Replica {
     /** How many of those are known to be durable. */
     private long fsyncedWrites;
 
-    /**
-     * @param keepsChanges whether entries that leave the log must enter the change record
-     */
     public Replica(
             PgId pg,
             ChunkDevice device,
             Shard shard,
             ReplicationSettings settings,
             PgRules rules,
-            BooleanSupplier keepsChanges) {
+            Recording recording) {
         this.pg = pg;
         this.device = device;
         this.shard = shard;
         this.logEntriesMax = settings.logEntriesMax();
-        this.keepsChanges = keepsChanges;
+        this.keepsChanges = recording.isNeeded();
         this.changes =
                 new ChangeRecord(
-                        pg, device, shard, settings, rules, (ops, done) -> write(null, ops, done));
+                        pg,
+                        device,
+                        shard,
+                        settings,
+                        rules,
+                        recording,
+                        (ops, done) -> write(null, ops, done));
 
         this.layerMaps =
                 new LayerMaps(

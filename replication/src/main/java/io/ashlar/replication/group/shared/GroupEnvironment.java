@@ -34,6 +34,7 @@ import java.util.function.IntSupplier;
  * @param learnShare the in-flight bytes that this process allows each catch-up source
  * @param reconciles limits the memory that new primaries use for reconcile
  * @param disks each device's budget for background jobs
+ * @param changeBudget limits the change records of each device
  * @param fills limits the groups that copy from each source of external bases
  * @param freePercent of the cluster's fullest device
  * @param startedNanos when the process started
@@ -61,6 +62,7 @@ public record GroupEnvironment(
         VolumeChanges.Cache volumeChanges,
         UsageLedger usage,
         Function<DeviceId, DiskBudget> disks,
+        ChangeBudget changeBudget,
         Turns<String> fills,
         ExternalImages images,
         CodingServices coding,

@@ -20,7 +20,9 @@ import io.ashlar.common.time.BootTimeClock;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.ReplicationSettings;
+import io.ashlar.replication.group.shared.ChangeBudget;
 import io.ashlar.replication.split.SplitDevice;
+import io.ashlar.replication.wire.ChangeHistory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +42,8 @@ class ChangeRecordTest {
     private final QueuedShard shard = new QueuedShard();
     private ChunkDevice device;
     private boolean isKept = true;
+    private int formatVersion = ChangeHistory.TRUSTED_FORMAT_VERSION;
+    private ChangeBudget budget = new ChangeBudget(SETTINGS.changedRangesMax());
 
     @BeforeEach
     void open(@TempDir Path directory) {
@@ -59,7 +63,13 @@ class ChangeRecordTest {
     }
 
     private Replica load(ChunkDevice from, PgId pg, PgRules rules) {
-        return new Replica(pg, from, shard, SETTINGS, rules, () -> isKept);
+        return new Replica(
+                pg,
+                from,
+                shard,
+                SETTINGS,
+                rules,
+                new Recording(() -> isKept, () -> formatVersion, budget));
     }
 
     /** Each entry is for the chunk with its number. */
@@ -126,6 +136,36 @@ class ChangeRecordTest {
                                 .history()
                                 .has(entry(1)))
                 .isTrue();
+    }
+
+    /** Also if the replica was not open during the upgrade. */
+    @Test
+    void aRecordFromFormatVersion5IsDeletedAfterTheUpgrade() throws InterruptedException {
+        formatVersion = 5;
+        withEntries(100);
+        assertThat(load(device, PG, PgRules.ALL).changes().history().has(entry(1))).isTrue();
+
+        formatVersion = ChangeHistory.TRUSTED_FORMAT_VERSION;
+        Replica replica = load(device, PG, PgRules.ALL);
+        assertThat(replica.changes().history().has(entry(1))).isFalse();
+        replica.changes().limit();
+        settle(replica);
+        assertThat(known(replica)).hasSameSizeAs(replica.log());
+    }
+
+    @Test
+    void aRecordBeyondTheBudgetIsDeletedWithoutAnotherEntry() throws InterruptedException {
+        withEntries(100);
+        budget = new ChangeBudget(50);
+        Replica replica = load(device, PG, PgRules.ALL);
+
+        replica.changes().limit();
+        while (replica.changes().history().has(entry(1))) {
+            shard.runOne();
+        }
+
+        settle(replica);
+        assertThat(known(replica)).hasSameSizeAs(replica.log());
     }
 
     @Test

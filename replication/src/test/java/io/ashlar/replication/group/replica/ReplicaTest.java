@@ -19,6 +19,7 @@ import io.ashlar.common.data.Payload;
 import io.ashlar.common.time.BootTimeClock;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationSettings;
+import io.ashlar.replication.group.shared.ChangeBudget;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -76,7 +77,7 @@ class ReplicaTest {
                             shard,
                             ReplicationSettings.DEFAULT,
                             PgRules.ALL,
-                            () -> false);
+                            new Recording(() -> false, () -> 6, new ChangeBudget(0)));
             replica.beginLearning(0, new LearnState(0, true, List.of()), _ -> {});
             replica.append(entry(2, 1), data(1), false, stored::add);
             replica.append(entry(3, TOO_MANY_BLOCKS), data(TOO_MANY_BLOCKS), false, stored::add);
