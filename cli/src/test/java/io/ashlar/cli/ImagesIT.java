@@ -47,7 +47,7 @@ class ImagesIT {
         Path ashlar = files.resolve("ashlar");
         Files.writeString(
                 ashlar,
-                "#!/bin/sh\nexec '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s' %s \"$@\"\n"
+                "#!/bin/sh\nexec '%s/bin/java' --enable-native-access=ALL-UNNAMED -XX:TieredStopAtLevel=1 -cp '%s' %s \"$@\"\n"
                         .formatted(
                                 System.getProperty("java.home"),
                                 System.getProperty("java.class.path"),
@@ -106,7 +106,58 @@ class ImagesIT {
             })
     void theDiskOfAnImageIsImported(String format) throws Exception {
         shell("qemu-img convert -f raw -O " + format + " disk 'an, image'");
-        assertThat(importFile("an, image")).as(cluster.err.toString()).isZero();
+        String name = format.split(" ", -1)[0].replace("vpc", "vhd");
+        assertThat(importFile("an, image", "--format", name)).as(cluster.err.toString()).isZero();
+        assertImported();
+    }
+
+    /** Protects from false alarms: a large image that a guest has used passes the check. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "a.qcow2 | qcow2",
+                "a.qcow2 | qcow2 -o extended_l2=on,cluster_size=1M",
+                "a.vmdk  | vmdk",
+                "a.vmdk  | vmdk -o zeroed_grain=on",
+                "a.vmdk  | vmdk -o subformat=twoGbMaxExtentSparse",
+                "a.vmdk  | vmdk -o subformat=twoGbMaxExtentFlat",
+                "a.vhd   | vpc -o force_size=on",
+                "a.vhdx  | vhdx -o block_size=1M",
+                "a.vdi   | vdi",
+                "a.qed   | qed",
+                "a.hds   | parallels"
+            })
+    void aUsedImageIsAccepted(String name, String format) throws Exception {
+        shell(
+                """
+                qemu-img create -q -f %2$s %1$s $((9 * 2**30 + 4608))
+                qemu-io -d unmap -c 'write 9G 4608' -c 'write 5G 3M' -c 'write 512 1k' %1$s
+                if [ %1$s = a.qcow2 ]; then qemu-img snapshot -c before %1$s; fi
+                qemu-io -d unmap -c 'write 4095M 2M' -c 'discard 5G 1M' -c 'write -z 5121M 1M' %1$s
+                """
+                        .formatted(name, format));
+        cluster.answers.put("/v1/volumes/v/import", "{}");
+        assertThat(importFile(name, "--dry-run")).as(cluster.err.toString()).isZero();
+    }
+
+    /** Protects from a copy of a running machine's disk, which is no point in time. */
+    @ParameterizedTest
+    @ValueSource(strings = {"volume import disk v", "volume import - v --size 3MiB < disk"})
+    void aFileThatQemuWritesIsRefused(String arguments) throws Exception {
+        String command = "ashlar %s --api http://127.0.0.1:%s".formatted(arguments, cluster.port());
+        Process qemu =
+                new ProcessBuilder("qemu-io", "-f", "raw", files.resolve("disk").toString())
+                        .start();
+        try {
+            assertThat(qemu.getInputStream().read()).as("its prompt").isPositive();
+            shell("! " + command + " 2> said; grep 'open for writing' said");
+            assertThat(cluster.changes).isEmpty();
+        } finally {
+            qemu.destroy();
+            qemu.waitFor();
+        }
+        shell(command);
         assertImported();
     }
 
@@ -237,7 +288,9 @@ class ImagesIT {
                 "tar -cf disk.ova disk && rm disk                   | disk.ova        | disk",
                 "tar --format=v7 -cf disk.old disk && rm disk       | disk.old        | disk",
                 "qemu-img convert -O qcow2 disk d && gzip -c d > d.qcow2.gz | d.qcow2.gz |",
-                "qemu-img create -q -f qcow2 -b disk -F raw top     | top             | top.unpacked"
+                "qemu-img create -q -f qcow2 -b disk -F raw top.qcow2 | top.qcow2     | top-2.qcow2",
+                "qemu-img convert -O qcow disk old                  | old             | old.unpacked.qcow2",
+                "qemu-img convert -O vdi disk a.vdi; head -c 1M disk >> a.vdi | a.vdi | a.qcow2"
             })
     void theAdviceOfARefusalWorks(String packed, String file, String then) throws Exception {
         shell(packed);
@@ -266,7 +319,7 @@ class ImagesIT {
         Matcher advice = ADVICE.matcher(cluster.err.toString());
         assertThat(advice.find()).as(cluster.err.toString()).isTrue();
         shell(advice.group(1));
-        assertThat(importFile("disk")).as(cluster.err.toString()).isZero();
+        assertThat(importFile("disk-2.qcow2")).as(cluster.err.toString()).isZero();
         assertImported();
     }
 

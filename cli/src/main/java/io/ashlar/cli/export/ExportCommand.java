@@ -1,6 +1,7 @@
 package io.ashlar.cli.export;
 
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.transfer.ImportFormat;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;
@@ -78,6 +79,12 @@ public final class ExportCommand implements Runnable {
         if (file.equals("-") && (resume || wanted == Format.qcow2)) {
             throw connection.usage(
                     (resume ? "--resume" : "--format qcow2") + " needs a file, not '-'");
+        }
+        if (format == null && wanted == Format.raw && ImportFormat.isNamedAsPacked(Path.of(file))) {
+            throw connection.usage(
+                    "the default format is raw, but the name "
+                            + file
+                            + " says otherwise; give --format, or a name that ends in .img");
         }
         PrintWriter err = connection.err();
         var export = new Export(connection.client(), err, what, from, wanted, resume, clear);

@@ -2,6 +2,8 @@ package io.ashlar.cli.transfer;
 
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Shell;
+import io.ashlar.cli.image.DamagedImageException;
+import io.ashlar.cli.image.VhdFooter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytes the file's size; {@link RawSource#UNKNOWN} for a pipe
  * @param start the first bytes
  * @param end the last bytes, if available
+ * @param check confirms the format
  * @param typed the user's command line
  * @param err for notices
  */
@@ -32,10 +35,9 @@ record DiskImage(
         long bytes,
         byte[] start,
         byte[] end,
+        FormatCheck check,
         TypedCommand typed,
         PrintWriter err) {
-    private static final String OR_PLAIN = "; to import these bytes as raw data, add --plain";
-
     private static final Duration SCAN_MAX = Duration.ofSeconds(5);
     private static final int PIECE_BYTES = 1 << 20;
 
@@ -47,9 +49,14 @@ record DiskImage(
      */
     @Nullable RawSource disk(InputStream all) throws IOException {
         ImageKind kind = ImageKind.of(start, end);
+        VhdFooter footer = VhdFooter.atEndOf(end);
+        // The disk in a fixed VHD may begin like anything.
+        if (footer != null && file != null && (kind == null || isFixedVhdOfThisSize(footer))) {
+            return fixedVhd(footer, file, all);
+        }
         if (kind == null) {
-            VhdFooter footer = VhdFooter.atEndOf(end);
-            return footer == null || file == null ? null : fixedVhd(footer, file, all);
+            check.require(ImportFormat.raw);
+            return null;
         }
         if (kind.extraction() == ImageKind.Extraction.FILTER) {
             throw compressed(kind);
@@ -59,8 +66,9 @@ record DiskImage(
                     name
                             + " is "
                             + kind.description()
-                            + ", not a disk; import the disk files that it names"
-                            + OR_PLAIN);
+                            + ", not a disk; "
+                            + kind.program()
+                            + FormatCheck.OR_RAW);
         }
         if (file == null || bytes == RawSource.UNKNOWN) {
             throw CliException.failed(
@@ -69,7 +77,7 @@ record DiskImage(
                             + kind.description()
                             + ", which cannot be read from a pipe; write it to a file, and import"
                             + " that"
-                            + OR_PLAIN);
+                            + FormatCheck.OR_RAW);
         }
         if (kind.extraction() == ImageKind.Extraction.ARCHIVE) {
             throw CliException.failed(
@@ -80,12 +88,19 @@ record DiskImage(
                             + kind.program()
                             + " "
                             + Shell.quote(file.toString())
-                            + OR_PLAIN);
+                            + FormatCheck.OR_RAW);
         }
         return byQemu(kind, file);
     }
 
     // ---- images
+
+    private boolean isFixedVhdOfThisSize(VhdFooter footer) {
+        long rest = bytes - footer.bytes();
+        return footer.type() == VhdFooter.FIXED
+                && footer.bytes() > 0
+                && (rest == VhdFooter.BYTES || rest == VhdFooter.BYTES - 1);
+    }
 
     /** A fixed VHD is raw data plus a footer. */
     private RawSource fixedVhd(VhdFooter footer, Path image, InputStream all) throws IOException {
@@ -95,9 +110,10 @@ record DiskImage(
             throw CliException.failed(
                     name
                             + " has a VHD footer, but its beginning is missing; copy it again"
-                            + OR_PLAIN);
+                            + FormatCheck.OR_RAW);
         }
-        tell("a fixed VHD image; its footer is left out" + OR_PLAIN);
+        check.require(ImportFormat.vhd);
+        tell("a fixed VHD image; its footer is left out");
         return new RawSource(
                 name,
                 footer.bytes(),
@@ -111,6 +127,17 @@ record DiskImage(
 
     /** Converts the image with qemu-img, through a temporary file. */
     private RawSource byQemu(ImageKind kind, Path image) throws IOException {
+        ImportFormat format = kind.format();
+        if (format == null) {
+            throw CliException.failed(
+                    "%s is %s, which cannot be checked for damage; if it is whole, convert it first: %s; and import that%s"
+                            .formatted(
+                                    name,
+                                    kind.description(),
+                                    QemuImg.conversion(image, kind.program()),
+                                    FormatCheck.OR_RAW));
+        }
+        check.require(format);
         VhdFooter footer = VhdFooter.of(start);
         if (footer != null && footer.type() == VhdFooter.DIFFERENCING) {
             throw CliException.failed(
@@ -122,8 +149,15 @@ record DiskImage(
         QemuImg.check(
                 name + " is " + kind.description() + ", which is read by",
                 "import its plain contents");
-        long diskBytes = QemuImg.diskBytes(image, kind.program());
-        tell(kind.description() + ", which qemu-img unpacks" + OR_PLAIN);
+        long diskBytes;
+        try {
+            diskBytes = QemuImg.diskBytes(image, kind.program());
+        } catch (DamagedImageException e) {
+            throw CliException.failed(
+                    "%s; copy it again; if there is no better copy, and zeros may replace what is missing, convert it first: %s; and import that"
+                            .formatted(e.getMessage(), QemuImg.conversion(image, kind.program())));
+        }
+        tell(kind.description() + ", which qemu-img unpacks");
         return new RawSource(
                 name,
                 diskBytes,
@@ -173,7 +207,8 @@ record DiskImage(
                             + unpack
                             + " | tar -xvkf -";
         } else if (inner != null && file != null) {
-            Path unpacked = QemuImg.fresh(file);
+            Path unpacked = QemuImg.fresh(file, "");
+            ImportFormat format = check.given() == null ? inner.format() : null;
             how =
                     "and has "
                             + inner.description()
@@ -182,7 +217,8 @@ record DiskImage(
                             + " > "
                             + Shell.quote(unpacked.toString())
                             + " && "
-                            + typed.with(unpacked.toString());
+                            + typed.with(unpacked.toString())
+                            + (format == null ? "" : " --format " + format);
         } else {
             boolean hasSize = file == null || typed.hasSize();
             how =
@@ -193,7 +229,7 @@ record DiskImage(
                             + (hasSize ? "" : " --size \"$(" + unpack + " | wc -c)\"");
         }
         return CliException.failed(
-                name + " is " + kind.description() + ", " + how + missing + OR_PLAIN);
+                name + " is " + kind.description() + ", " + how + missing + FormatCheck.OR_RAW);
     }
 
     /** The kind of image in a compressed file; null for raw data. */

@@ -12,7 +12,7 @@ enum ImageKind {
     QCOW2("a qcow2 image", Extraction.QEMU, "qcow2", 0, "QFI\u00FB\0\0\0\2", "QFI\u00FB\0\0\0\3"),
     QCOW("a qcow image", Extraction.QEMU, "qcow", 0, "QFI\u00FB\0\0\0\1"),
     QED("a QED image", Extraction.QEMU, "qed", 0, "QED\0"),
-    VMDK("a VMDK image", Extraction.QEMU, "vmdk", 0, "KDMV", "COWD", "# Disk DescriptorFile"),
+    VMDK("a VMDK image", Extraction.QEMU, "vmdk", 0, "KDMV", "# Disk DescriptorFile"),
     VHDX("a VHDX image", Extraction.QEMU, "vhdx", 0, "vhdxfile"),
     VHD("a VHD image", Extraction.QEMU, "vpc", 0, "conectix"),
     VDI("a VDI image", Extraction.QEMU, "vdi", 0x40, "\u007F\u0010\u00DA\u00BE"),
@@ -41,13 +41,56 @@ enum ImageKind {
     BZIP2("compressed", Extraction.FILTER, "bzip2 -dc", 0, "BZh?1AY&SY"),
     LZ4("compressed", Extraction.FILTER, "lz4 -dc", 0, "\u0004\"M\u0018"),
     LZIP("compressed", Extraction.FILTER, "lzip -dc", 0, "LZIP"),
+    LZOP("compressed", Extraction.FILTER, "lzop -dc", 0, "\u0089LZO\0"),
     TAR("a tar archive", Extraction.ARCHIVE, "tar -xvkf", 0),
     /** Has no signature of its own: a tar archive whose members tell. */
     OVA("an OVA", Extraction.ARCHIVE, "tar -xvkf", 0),
     ZIP("a zip archive", Extraction.ARCHIVE, "unzip", 0, "PK\u0003\u0004"),
     SEVEN_ZIP("a 7z archive", Extraction.ARCHIVE, "7z x", 0, "7z\u00BC\u00AF\u0027\u001C"),
     RAR("a rar archive", Extraction.ARCHIVE, "unrar x", 0, "Rar!\u001A\u0007"),
-    OVF("the OVF description of a virtual machine", Extraction.NONE, "", 0);
+    /** vmfsSparse and seSparse. */
+    VMDK_DELTA(
+            "the changes since a snapshot of ESXi",
+            Extraction.NONE,
+            "clone the disk with 'vmkfstools -i', and import the clone",
+            0,
+            "COWD",
+            "\u00BE\u00BA\u00FE\u00CA\0\0\0\0"),
+    VMA(
+            "a backup archive of Proxmox VE",
+            Extraction.NONE,
+            "unpack it with 'vma extract', and import its raw files",
+            0,
+            "VMA\0"),
+    RBD(
+            "a stream of Ceph's rbd",
+            Extraction.NONE,
+            "import the output of 'rbd export' in its default format",
+            0,
+            "rbd diff v",
+            "rbd image v"),
+    ZFS(
+            "a stream of 'zfs send'",
+            Extraction.NONE,
+            "import the zvol's block device",
+            8,
+            "\u00AC\u00CB\u00BA\u00F5\2\0\0\0"),
+    /** Partclone, Android's sparse images, WIM and EWF. */
+    OTHER_IMAGE(
+            "an image of another program",
+            Extraction.NONE,
+            "convert it to raw data with that program",
+            0,
+            "partclone-image",
+            ":\u00FF&\u00ED",
+            "MSWIM\0\0\0",
+            "EVF\t\r\n"),
+    MARKUP("an HTML or XML document", Extraction.NONE, "download the image again", 0),
+    OVF(
+            "the OVF description of a virtual machine",
+            Extraction.NONE,
+            "import the disk files that it names",
+            0);
 
     /** How the disk contents are extracted. */
     enum Extraction {
@@ -57,7 +100,7 @@ enum ImageKind {
         FILTER,
         /** An archiver extracts files. */
         ARCHIVE,
-        /** The file only lists the disk files. */
+        /** The file has no whole disk, or needs a program that is not at hand. */
         NONE
     }
 
@@ -66,6 +109,8 @@ enum ImageKind {
 
     private static final int TEXT_BYTES_MAX = 4096;
     private static final Pattern OVF_ROOT = Pattern.compile("<(\\w+:)?Envelope\\b");
+    private static final Pattern MARKUP_START =
+            Pattern.compile("(?i)\\s*<(!doctype|!--|html|head|body|\\?xml|error)");
 
     private static final int TAR_BLOCK = 512;
     private static final int TAR_CHECKSUM = 148;
@@ -79,7 +124,8 @@ enum ImageKind {
 
     /**
      * @param description completes "it is ..."
-     * @param program the {@code qemu-img} format, or the command that unpacks the file
+     * @param program the {@code qemu-img} format, the command that unpacks the file, or else the
+     *     remedy
      * @param offset of the signature
      * @param signatures the signatures, one byte per character; a question mark matches any byte
      */
@@ -118,6 +164,9 @@ enum ImageKind {
         }
         if (isTar(start)) {
             return TAR;
+        }
+        if (MARKUP_START.matcher(text).lookingAt()) {
+            return MARKUP;
         }
         return end.length >= TRAILER_BYTES && hasSign(end, end.length - TRAILER_BYTES, DMG_TRAILER)
                 ? DMG
@@ -175,6 +224,20 @@ enum ImageKind {
 
     String description() {
         return description;
+    }
+
+    /** Null if an import does not read it, or cannot check that it is whole. */
+    @Nullable ImportFormat format() {
+        return switch (this) {
+            case QCOW2 -> ImportFormat.qcow2;
+            case QED -> ImportFormat.qed;
+            case VMDK -> ImportFormat.vmdk;
+            case VHDX -> ImportFormat.vhdx;
+            case VHD -> ImportFormat.vhd;
+            case VDI -> ImportFormat.vdi;
+            case PARALLELS -> ImportFormat.parallels;
+            default -> null;
+        };
     }
 
     Extraction extraction() {

@@ -6,6 +6,7 @@ import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.image.VhdFooter;
 import io.ashlar.cli.text.Progress;
 import io.ashlar.cli.text.Words;
 import io.ashlar.common.Reason;
@@ -45,7 +46,7 @@ final class Import {
      * @param pool of a new volume; null for the default
      * @param bytes size of a new volume; null for the file's size
      * @param encrypted whether to encrypt the volume; null to follow the stream
-     * @param isPlain whether to treat the input as raw even if it looks like an image or a stream
+     * @param format null if the input's name and contents must agree on it
      * @param isZeroRest whether a pipe may end early, leaving zeros
      * @param disk the disk of an OVA to import; null for its only disk
      * @param isAllDisks whether each disk of an OVA becomes a volume
@@ -57,11 +58,16 @@ final class Import {
             @Nullable Long bytes,
             boolean resume,
             @Nullable Boolean encrypted,
-            boolean isPlain,
+            @Nullable ImportFormat format,
             boolean isZeroRest,
             @Nullable String disk,
             boolean isAllDisks,
-            TypedCommand typed) {}
+            TypedCommand typed) {
+        /** Whether the input is raw data, even if it looks like an image or a stream. */
+        boolean isPlain() {
+            return format == ImportFormat.raw;
+        }
+    }
 
     /**
      * The result of an import or its dry run.
@@ -118,9 +124,14 @@ final class Import {
         InputStream all =
                 new BufferedInputStream(
                         new SequenceInputStream(new ByteArrayInputStream(start), in), 1 << 16);
-        if (!wanted.isPlain() && OvaArchive.isTar(start)) {
+        Path seekable = bytes == RawSource.UNKNOWN ? null : file;
+        var check = new FormatCheck(name, seekable, bytes, wanted.format());
+        if (!wanted.isPlain()
+                && OvaArchive.isTar(start)
+                && (check.allows(ImportFormat.ova) || OvaArchive.startsWithDescriptor(start))) {
+            check.require(ImportFormat.ova);
             var ova = new OvaImport(client, err, wanted, name, confirmation.isDryRun());
-            Result result = ova.run(start, all, bytes == RawSource.UNKNOWN ? null : file);
+            Result result = ova.run(start, all, seekable);
             if (result != null) {
                 return result;
             }
@@ -129,11 +140,12 @@ final class Import {
                     name + " is not read as an OVA; leave out --disk and --all-disks");
         }
         if (StreamReader.isStream(start) && !wanted.isPlain()) {
+            check.require(ImportFormat.stream);
             return fromStream(all, name, bytes == RawSource.UNKNOWN);
         }
         if (!wanted.isPlain()) {
             byte[] end = file == null ? new byte[0] : RawSource.endOf(file, bytes);
-            var image = new DiskImage(name, file, bytes, start, end, wanted.typed(), err);
+            var image = new DiskImage(name, file, bytes, start, end, check, wanted.typed(), err);
             RawSource disk = image.disk(all);
             if (disk != null) {
                 return fromRaw(disk);
@@ -371,8 +383,8 @@ final class Import {
                 && VhdFooter.atEndOf(last) != null) {
             throw new WireFormatException(
                     "it is a fixed VHD image, which cannot be read from a pipe; write it to a"
-                            + " file, and import that, or add --plain to import these bytes as"
-                            + " raw data");
+                            + " file, and import that"
+                            + FormatCheck.OR_RAW);
         }
     }
 

@@ -36,8 +36,8 @@ public final class ImportCommand implements Runnable {
             index = "0",
             paramLabel = "FILE",
             description =
-                    "A stream, a raw disk image, a block device, an OVA, or an image that qemu-img"
-                            + " supports (qcow2, VMDK, VHD, VHDX, VDI); '-' for standard input."
+                    "A stream, a raw disk image, a block device, an OVA, or a qcow2, VMDK, VHD,"
+                            + " VHDX or VDI image, which needs qemu-img; '-' for standard input."
                             + " With --cancel, the volume.")
     private String file = "";
 
@@ -72,9 +72,15 @@ public final class ImportCommand implements Runnable {
     private boolean zeroRest;
 
     @Option(
-            names = "--plain",
+            names = "--format",
+            paramLabel = "FORMAT",
             description =
-                    "Import the bytes as raw data, even if they look like an image or a stream.")
+                    "One of ${COMPLETION-CANDIDATES}; needed if the file's name and contents do"
+                            + " not agree. With raw, the bytes are imported as they are, even if"
+                            + " they look like an image.")
+    private @Nullable ImportFormat format;
+
+    @Option(names = "--plain", hidden = true)
     private boolean plain;
 
     @Option(
@@ -120,18 +126,32 @@ public final class ImportCommand implements Runnable {
         if (allDisks && (disk != null || size != null)) {
             throw connection.usage("--all-disks excludes --disk and --size; leave one out");
         }
+        if (plain && format != null) {
+            throw connection.usage("--plain means --format raw; leave one out");
+        }
         var typed =
                 new TypedCommand(spec.root().commandLine().getParseResult().originalArgs(), file);
         var wanted =
                 new Import.Wanted(
-                        volume, pool, bytes(), resume, encrypted, plain, zeroRest, disk, allDisks,
+                        volume,
+                        pool,
+                        bytes(),
+                        resume,
+                        encrypted,
+                        plain ? ImportFormat.raw : format,
+                        zeroRest,
+                        disk,
+                        allDisks,
                         typed);
         var job =
                 new Import(
                         connection.client(), connection.err(), connection.confirmation(), wanted);
-        Import.Result result =
-                file.equals("-") ? job.fromPipe(System.in) : job.fromFile(Path.of(file));
-        connection.print(result.answer(), result::text);
+        boolean isStandardInput = file.equals("-");
+        Path source = Path.of(isStandardInput ? "/dev/stdin" : file);
+        try (var _ = QemuLock.hold(source, isStandardInput ? "standard input" : file)) {
+            Import.Result result = isStandardInput ? job.fromPipe(System.in) : job.fromFile(source);
+            connection.print(result.answer(), result::text);
+        }
     }
 
     private void cancelImport(String name) {

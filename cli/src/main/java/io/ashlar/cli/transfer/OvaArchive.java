@@ -1,5 +1,6 @@
 package io.ashlar.cli.transfer;
 
+import io.ashlar.cli.image.VhdFooter;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;

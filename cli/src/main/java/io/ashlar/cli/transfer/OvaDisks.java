@@ -1,6 +1,9 @@
 package io.ashlar.cli.transfer;
 
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.image.DamagedImageException;
+import io.ashlar.cli.image.VhdFooter;
+import io.ashlar.cli.image.VmdkHeader;
 import io.ashlar.common.Reason;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -99,7 +102,7 @@ final class OvaDisks {
                 isQcow2
                         && header.getInt(QCOW2_VERSION) > 2
                         && (header.getLong(QCOW2_INCOMPATIBLE_FEATURES) & QCOW2_EXTERNAL_DATA) != 0;
-        if (hasDataFile || (kind == ImageKind.VMDK && !VmdkStream.hasOwnData(start))) {
+        if (hasDataFile || (kind == ImageKind.VMDK && VmdkHeader.of(start) == null)) {
             throw OvaException.needsUnpacking(name + " keeps its data in other files");
         }
     }
@@ -147,6 +150,8 @@ final class OvaDisks {
             return new Raw(Files.newInputStream(raw), bytes, name);
         } catch (CliException e) {
             throw OvaException.needsUnpacking(name + " is encrypted, or depends on another file");
+        } catch (DamagedImageException e) {
+            throw OvaException.damaged(name + " is truncated or damaged: " + e.reason());
         } catch (IOException e) {
             throw OvaException.needsUnpacking(name + " cannot be converted (" + Reason.of(e) + ")");
         } finally {

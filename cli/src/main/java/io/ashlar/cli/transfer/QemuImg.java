@@ -3,6 +3,8 @@ package io.ashlar.cli.transfer;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.PrivateFile;
 import io.ashlar.cli.common.Shell;
+import io.ashlar.cli.image.DamagedImageException;
+import io.ashlar.cli.image.ImageLayout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,8 +43,9 @@ public final class QemuImg {
     }
 
     /**
-     * The virtual size of an image, in bytes.
+     * Checks an image, and returns its virtual size in bytes.
      *
+     * @throws DamagedImageException if a conversion might not yield the whole disk
      * @throws CliException if the image is encrypted, or references files other than adjacent VMDK
      *     extents: its author could have named any file on this machine
      */
@@ -60,10 +63,30 @@ public final class QemuImg {
                     e.getMessage() + "; if it consists of several files, put all of them beside it",
                     e);
         }
+        long bytes;
         try {
-            return diskBytes(image, format, MAPPER.readTree(told));
+            bytes = diskBytes(image, format, MAPPER.readTree(told));
         } catch (JacksonException e) {
             throw new IOException("qemu-img's description of it cannot be parsed", e);
+        }
+        ImageLayout.check(image, format, bytes);
+        if (format.equals("qcow2")) {
+            checkReferenceCounts(image);
+        }
+        return bytes;
+    }
+
+    /** A leak counts as damage, because a table that has lost entries looks the same. */
+    private static void checkReferenceCounts(Path image) throws IOException {
+        // The output has a line for each cluster.
+        Process process =
+                new ProcessBuilder("qemu-img", "check", "-f", "qcow2", name(image))
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+        if (exitCode(process) != 0) {
+            throw new DamagedImageException(
+                    image, "'qemu-img check' finds errors or leaked clusters");
         }
     }
 
@@ -87,12 +110,8 @@ public final class QemuImg {
                         image
                                 + " is incomplete: it depends on the file "
                                 + other
-                                + "; if you trust both, merge them: qemu-img convert -f "
-                                + format
-                                + " -O qcow2 "
-                                + Shell.quote(image.toString())
-                                + " "
-                                + Shell.quote(fresh(image).toString())
+                                + "; if you trust both, merge them: "
+                                + conversion(image, format)
                                 + "; and import that");
             }
         }
@@ -118,17 +137,25 @@ public final class QemuImg {
                                 + ",encrypt.key-secret=key,file.filename="
                                 + image.toString().replace(",", ",,"))
                 + " -O qcow2 "
-                + Shell.quote(fresh(image).toString());
+                + Shell.quote(fresh(image, ".qcow2").toString());
     }
 
-    /** An unused name next to a file, for its converted form. */
-    static Path fresh(Path file) {
+    /** The command line that converts an image to a new qcow2 file. */
+    static String conversion(Path image, String format) {
+        List<String> command = new ArrayList<>(List.of("qemu-img", "convert"));
+        command.addAll(source(image, format));
+        command.addAll(List.of("-O", "qcow2", name(fresh(image, ".qcow2"))));
+        return String.join(" ", command.stream().map(Shell::quote).toList());
+    }
+
+    /** An unused name next to a file, with another extension or none. */
+    static Path fresh(Path file, String extension) {
         String name = String.valueOf(file.getFileName());
         int dot = name.lastIndexOf('.');
         String stem = dot > 0 ? name.substring(0, dot) : name + ".unpacked";
-        Path fresh = file.resolveSibling(stem);
+        Path fresh = file.resolveSibling(stem + extension);
         for (int number = 2; Files.exists(fresh); number++) {
-            fresh = file.resolveSibling(stem + "-" + number);
+            fresh = file.resolveSibling(stem + "-" + number + extension);
         }
         return fresh;
     }
@@ -171,11 +198,15 @@ public final class QemuImg {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (exitCode(process) != 0) {
+            throw new IOException(String.join(" ", command) + ": " + said.strip());
+        }
+        return said;
+    }
+
+    private static int exitCode(Process process) throws IOException {
         try {
-            if (process.waitFor() != 0) {
-                throw new IOException(String.join(" ", command) + ": " + said.strip());
-            }
-            return said;
+            return process.waitFor();
         } catch (InterruptedException e) {
             process.destroy();
             Thread.currentThread().interrupt();

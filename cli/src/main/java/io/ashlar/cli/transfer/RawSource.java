@@ -1,6 +1,7 @@
 package io.ashlar.cli.transfer;
 
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.image.VhdFooter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

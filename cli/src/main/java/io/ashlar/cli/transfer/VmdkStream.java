@@ -1,5 +1,7 @@
 package io.ashlar.cli.transfer;
 
+import io.ashlar.cli.image.VmdkDescriptor;
+import io.ashlar.cli.image.VmdkHeader;
 import io.ashlar.common.Sizes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.regex.Pattern;
+import java.util.Objects;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
@@ -22,26 +24,6 @@ import java.util.zip.Inflater;
 final class VmdkStream implements DiskReader {
     private static final int SECTOR = Sizes.SECTOR_BYTES;
 
-    private static final int MAGIC = 0x564D_444B;
-    private static final int FLAGS = 8;
-    private static final int CAPACITY = 12;
-    private static final int GRAIN_SIZE = 20;
-    private static final int DESCRIPTOR_OFFSET = 28;
-    private static final int DESCRIPTOR_SIZE = 36;
-    private static final int ENTRIES_PER_TABLE = 44;
-    private static final int DIRECTORY_OFFSET = 56;
-    private static final int OVERHEAD = 64;
-    private static final int COMPRESSED_WITH_MARKERS = 3 << 16;
-
-    /** A grain's first sector on the disk, or the number of sectors that follow the marker. */
-    private static final int MARKER_VALUE = 0;
-
-    /** A grain's compressed length; 0 in other markers. */
-    private static final int MARKER_SIZE = 8;
-
-    /** The start of a grain's data, or the type of another marker. */
-    private static final int MARKER_BODY = 12;
-
     private static final int END_OF_STREAM = 0;
     private static final int TABLE = 1;
     private static final int DIRECTORY = 2;
@@ -49,9 +31,6 @@ final class VmdkStream implements DiskReader {
 
     private static final int TABLE_ENTRIES = 512;
     private static final long CAPACITY_SECTORS_MAX = 1L << 51;
-    private static final long DESCRIPTOR_SECTORS_MAX = 2048;
-    private static final Pattern PARENT =
-            Pattern.compile("(?im)^ *parentCID *= *+(?!ffffffff)\\p{XDigit}");
 
     private final InputStream in;
     private final String name;
@@ -75,20 +54,22 @@ final class VmdkStream implements DiskReader {
     /**
      * Reads up to the first marker.
      *
+     * @param in begins with bytes for which {@link #matches} holds
      * @param name for messages
      */
     VmdkStream(InputStream in, String name) throws IOException {
         this.in = in;
         this.name = name;
         readSector();
-        capacitySectors = sector.getLong(CAPACITY);
-        grainSectors = sector.getLong(GRAIN_SIZE);
+        VmdkHeader header = Objects.requireNonNull(VmdkHeader.of(sector.array()));
+        capacitySectors = header.capacity();
+        grainSectors = header.grainSectors();
         if (capacitySectors <= 0
                 || capacitySectors > CAPACITY_SECTORS_MAX
                 || Long.bitCount(grainSectors) != 1
                 || grainSectors < Sizes.BLOCK_BYTES / SECTOR
                 || grainSectors > Sizes.PAYLOAD_BYTES_MAX / SECTOR
-                || sector.getInt(ENTRIES_PER_TABLE) != TABLE_ENTRIES) {
+                || header.tableEntries() != TABLE_ENTRIES) {
             throw OvaException.needsUnpacking(name + " has an unusual or damaged VMDK header");
         }
         tableCount = Math.ceilDiv(capacitySectors, grainSectors * TABLE_ENTRIES);
@@ -96,35 +77,21 @@ final class VmdkStream implements DiskReader {
         // One spare byte reveals a grain that is too long.
         grain = new byte[(int) grainSectors * SECTOR + 1];
         compressed = new byte[2 * grain.length + SECTOR];
-        readOverhead();
+        readOverhead(header);
         inflater = new Inflater();
     }
 
     /** Whether an image with these first bytes is a stream-optimized VMDK. */
     static boolean matches(byte[] start) {
-        return hasOwnData(start)
-                && (fields(start).getInt(FLAGS) & COMPRESSED_WITH_MARKERS)
-                        == COMPRESSED_WITH_MARKERS;
+        VmdkHeader header = VmdkHeader.of(start);
+        return header != null && header.isStream();
     }
 
-    /** Whether a VMDK is a sparse extent. Otherwise it is a descriptor, which names other files. */
-    static boolean hasOwnData(byte[] start) {
-        return start.length >= SECTOR
-                && fields(start).getInt(0) == MAGIC
-                && fields(start).getLong(CAPACITY) != 0;
-    }
-
-    private static ByteBuffer fields(byte[] header) {
-        return ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN);
-    }
-
-    private void readOverhead() throws IOException {
-        long descriptorStart = sector.getLong(DESCRIPTOR_OFFSET);
-        long descriptorEnd =
-                descriptorStart
-                        + Math.clamp(sector.getLong(DESCRIPTOR_SIZE), 0, DESCRIPTOR_SECTORS_MAX);
-        long directory = sector.getLong(DIRECTORY_OFFSET); // -1 if it is at the end
-        long end = Math.max(sector.getLong(OVERHEAD), descriptorEnd);
+    private void readOverhead(VmdkHeader header) throws IOException {
+        long descriptorStart = header.descriptor();
+        long descriptorEnd = descriptorStart + header.descriptorSectors();
+        long directory = header.directory();
+        long end = Math.max(header.overhead(), descriptorEnd);
         StringBuilder descriptor = new StringBuilder();
         while (position + 1 < end) {
             readSector();
@@ -139,7 +106,7 @@ final class VmdkStream implements DiskReader {
                 tables.addTableSector(position, sector);
             }
         }
-        if (PARENT.matcher(descriptor).find()) {
+        if (new VmdkDescriptor(descriptor.toString()).hasParent()) {
             throw OvaDisks.delta(name);
         }
     }
@@ -152,7 +119,7 @@ final class VmdkStream implements DiskReader {
     @Override
     public void copyTo(Sink sink) throws IOException {
         while (tryReadSector()) {
-            if (sector.getInt(MARKER_SIZE) != 0) {
+            if (sector.getInt(VmdkHeader.MARKER_SIZE) != 0) {
                 readGrain(sink);
             } else {
                 readMetadata();
@@ -164,8 +131,8 @@ final class VmdkStream implements DiskReader {
     }
 
     private void readMetadata() throws IOException {
-        long sectors = sector.getLong(MARKER_VALUE);
-        switch (sector.getInt(MARKER_BODY)) {
+        long sectors = sector.getLong(VmdkHeader.MARKER_VALUE);
+        switch (sector.getInt(VmdkHeader.MARKER_BODY)) {
             case END_OF_STREAM -> {
                 // Padding looks the same, so only the end of the file ends the stream.
             }
@@ -188,8 +155,8 @@ final class VmdkStream implements DiskReader {
     }
 
     private void readGrain(Sink sink) throws IOException {
-        long start = sector.getLong(MARKER_VALUE);
-        int size = sector.getInt(MARKER_SIZE);
+        long start = sector.getLong(VmdkHeader.MARKER_VALUE);
+        int size = sector.getInt(VmdkHeader.MARKER_SIZE);
         if (start < 0
                 || start >= capacitySectors
                 || start % grainSectors != 0
@@ -202,8 +169,8 @@ final class VmdkStream implements DiskReader {
         }
         nextGrain = start / grainSectors + 1;
         tables.addGrain(start / grainSectors, position);
-        sector.get(MARKER_BODY, compressed, 0, SECTOR - MARKER_BODY);
-        for (int filled = SECTOR - MARKER_BODY; filled < size; filled += SECTOR) {
+        sector.get(VmdkHeader.MARKER_BODY, compressed, 0, SECTOR - VmdkHeader.MARKER_BODY);
+        for (int filled = SECTOR - VmdkHeader.MARKER_BODY; filled < size; filled += SECTOR) {
             readSector();
             sector.get(0, compressed, filled, SECTOR);
         }

@@ -148,7 +148,8 @@ final class ExportImportIT {
         Program.run(TIMEOUT, "qemu-img", "convert", "-O", "raw", file("image"), file("plain"))
                 .orThrow();
         assertContents("plain", days.get(0));
-        cluster.ashlar(1, "volume", "import", file("image"), "unpacked").orThrow();
+        cluster.ashlar(1, "volume", "import", file("image"), "unpacked", "--format", "qcow2")
+                .orThrow();
         cluster.ashlar(1, "volume", "export", "unpacked", file("unpacked")).orThrow();
         assertContents("unpacked", days.get(0));
         cluster.ashlar(2, "volume", "export", "source", file("now")).orThrow();

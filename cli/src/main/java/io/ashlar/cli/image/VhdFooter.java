@@ -1,4 +1,4 @@
-package io.ashlar.cli.transfer;
+package io.ashlar.cli.image;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * @param type fixed, dynamic or differencing
  * @param bytes the disk's size; the geometry may give less or more, depending on the creator
  */
-record VhdFooter(int type, long bytes) {
-    static final int FIXED = 2;
-    static final int DIFFERENCING = 4;
+public record VhdFooter(int type, long bytes) {
+    public static final int FIXED = 2;
+    public static final int DIFFERENCING = 4;
 
     /** Virtual PC before 2004 wrote only 511 bytes. */
-    static final int BYTES = 512;
+    public static final int BYTES = 512;
 
     private static final byte[] COOKIE = "conectix".getBytes(StandardCharsets.US_ASCII);
     private static final int CURRENT_SIZE = 48;
@@ -26,7 +26,7 @@ record VhdFooter(int type, long bytes) {
     private static final int CHECKSUM_END = CHECKSUM + Integer.BYTES;
 
     /** Parses the footer at the end of a file; null if there is none. */
-    static @Nullable VhdFooter atEndOf(byte[] end) {
+    public static @Nullable VhdFooter atEndOf(byte[] end) {
         for (int bytes : new int[] {BYTES, BYTES - 1}) {
             if (end.length >= bytes) {
                 VhdFooter found = of(Arrays.copyOfRange(end, end.length - bytes, end.length));
@@ -39,7 +39,7 @@ record VhdFooter(int type, long bytes) {
     }
 
     /** Parses a footer at the start of these bytes; null if there is none. */
-    static @Nullable VhdFooter of(byte[] bytes) {
+    public static @Nullable VhdFooter of(byte[] bytes) {
         if (bytes.length < BYTES - 1
                 || !Arrays.equals(bytes, 0, COOKIE.length, COOKIE, 0, COOKIE.length)) {
             return null;
