@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /** A small ext4 file system on a loop device in memory, which tests fill and crash. Needs root. */
-final class SmallDisk implements AutoCloseable {
+public final class SmallDisk implements AutoCloseable {
     private static final long EXT4_IOC_SHUTDOWN = 0x8004587DL;
     private static final int EXT4_GOING_FLAGS_NOLOGFLUSH = 2;
 
@@ -36,7 +36,7 @@ final class SmallDisk implements AutoCloseable {
     }
 
     /** Skips the calling test if this process may not mount file systems. */
-    static SmallDisk mount(Path directory, int mebibytes) throws IOException {
+    public static SmallDisk mount(Path directory, int mebibytes) throws IOException {
         SmallDisk disk = new SmallDisk(directory);
         String size = "size=" + (mebibytes + 1) + "m";
         assumeTrue(
@@ -70,7 +70,7 @@ final class SmallDisk implements AutoCloseable {
     }
 
     /** A directory on the file system for a device. */
-    Path device() {
+    public Path device() {
         return root.resolve("device");
     }
 
@@ -79,7 +79,7 @@ final class SmallDisk implements AutoCloseable {
     }
 
     /** Has another file take all space that is free now. */
-    void fill() throws IOException {
+    public void fill() throws IOException {
         Path filler = root.resolve("filler");
         if (freeBytes() > 1 << 20) { // much faster than writing; the rest is written
             long length = filler.toFile().length();

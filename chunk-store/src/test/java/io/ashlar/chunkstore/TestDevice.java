@@ -22,16 +22,16 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /** A device with calls that wait, and the values that the tests use. */
-final class TestDevice implements AutoCloseable {
+public final class TestDevice implements AutoCloseable {
     static final UUID CLUSTER = new UUID(1, 2);
     static final NodeId NODE = new NodeId(3);
-    static final PgId PG = new PgId(1, 0);
-    static final PgId NEXT_PG = new PgId(1, 1);
+    public static final PgId PG = new PgId(1, 0);
+    public static final PgId NEXT_PG = new PgId(1, 1);
     static final ChunkId CHUNK = chunk(0);
 
-    final ChunkDevice device;
+    public final ChunkDevice device;
 
-    TestDevice(DeviceConfig config) {
+    public TestDevice(DeviceConfig config) {
         this(config, false);
     }
 
@@ -47,11 +47,11 @@ final class TestDevice implements AutoCloseable {
         device = RocksChunkDevice.open(config, compressedPools, active);
     }
 
-    static ChunkId chunk(long index) {
+    public static ChunkId chunk(long index) {
         return new ChunkId(new VolumeId(7), 1, index);
     }
 
-    static DeviceConfig config(Path directory) {
+    public static DeviceConfig config(Path directory) {
         return DeviceConfig.of(directory, CLUSTER, NODE, new BootTimeClock())
                 .withNativeDirectory(Path.of("target", "native"))
                 .withReserveBytes(DeviceConfig.RESERVE_BYTES_MIN)
@@ -99,13 +99,13 @@ final class TestDevice implements AutoCloseable {
         return new StoreOp.Append(PG, entry, Blocks.checksummed(Payload.EMPTY));
     }
 
-    WriteResult write(StoreOp... ops) {
+    public WriteResult write(StoreOp... ops) {
         CompletableFuture<WriteResult> result = new CompletableFuture<>();
         device.write(List.of(ops), Runnable::run, result::complete);
         return await(result);
     }
 
-    WriteResult writeCached(StoreOp... ops) {
+    public WriteResult writeCached(StoreOp... ops) {
         CompletableFuture<WriteResult> result = new CompletableFuture<>();
         device.writeCached(List.of(ops), Runnable::run, result::complete);
         return await(result);

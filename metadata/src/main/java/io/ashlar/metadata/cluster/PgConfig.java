@@ -97,7 +97,12 @@ public record PgConfig(
      * replica is needed.
      */
     public boolean isWhole(Pool pool) {
-        return targets.size() >= pool.replicas() && members.keySet().containsAll(targets);
+        return targets.size() >= pool.replicas() && !lacksTarget();
+    }
+
+    /** Whether a target is not a member. */
+    public boolean lacksTarget() {
+        return !members.keySet().containsAll(targets);
     }
 
     /** Whether this very process is the primary. */

@@ -317,9 +317,10 @@ final class JobController {
             return new Progress(State.FAILED, job.left().size(), VolumeJobs.DELETED);
         }
         boolean waits =
-                state.placementGroups().keySet().stream()
-                        .anyMatch(pg ->
-                                job.left().contains(pg) && UpgradeScrub.waits(state, job, pg));
+                UpgradeScrub.is(job)
+                        && state.placementGroups().values().stream()
+                                .anyMatch(group ->
+                                        job.left().contains(group.id()) && group.lacksTarget());
         return waits
                 ? Progress.running(job.left().size(), "waits for groups that lack a replica")
                 : byGroup(job);

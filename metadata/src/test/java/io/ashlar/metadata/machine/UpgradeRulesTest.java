@@ -8,7 +8,12 @@ import io.ashlar.common.data.WireFormatException;
 import io.ashlar.common.version.Build;
 import io.ashlar.common.version.FormatVersion;
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Versions;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.jobs.UpgradeScrub;
 import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.JobStamp;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.replica.ControlReplica;
 import io.ashlar.metadata.wire.EntryCodec;
@@ -62,6 +67,46 @@ class UpgradeRulesTest {
         assertThat(cluster.rejected(Reason.VERSION, FINALIZE)).contains("by node 2;");
         cluster.applied(new ClusterCommand.RemoveNode(new NodeId(2)));
         assertThat(cluster.state().versions().builds()).containsOnlyKeys(new NodeId(1));
+    }
+
+    /** Protects replicas that have caught up, or still do, from a change record with a gap. */
+    @Test
+    void version6RestartsCatchUpsAndScrubsEverythingOnce() {
+        Fixture old = Fixture.withPool(5);
+        old.applied(old.volume("v", -1));
+        var scrub =
+                new JobCommand.StartJob(UpgradeScrub.KIND, new JobStamp(new NodeId(1), 0, true));
+        long earlier = old.applied(scrub);
+        long targetsIndex = old.group().targetsIndex();
+
+        finalizeVersion6(old);
+
+        JobRecord job = old.state().jobs().open().findFirst().orElseThrow();
+        assertThat(UpgradeScrub.is(job)).isTrue();
+        assertThat(job.id()).isGreaterThan(earlier);
+        assertThat(job.left().size()).isEqualTo(old.state().placementGroups().size());
+        assertThat(old.group().targetsIndex()).isGreaterThan(targetsIndex);
+        finalizeVersion6(old);
+        assertThat(old.applied(scrub)).isEqualTo(job.id());
+        assertThat(old.state().jobs().open()).containsExactly(job);
+    }
+
+    @Test
+    void aClusterWithoutVolumesIsNotScrubbed() {
+        Fixture empty = Fixture.withPool(5);
+
+        finalizeVersion6(empty);
+
+        assertThat(empty.state().jobs().open()).isEmpty();
+    }
+
+    private static void finalizeVersion6(Fixture fixture) {
+        Versions versions = fixture.state().versions();
+        for (NodeId node : fixture.state().nodes().keySet()) {
+            versions = versions.withBuild(node, new Build("new", 1, 6));
+        }
+        fixture.replace(fixture.state().withVersions(versions));
+        fixture.applied(new ClusterCommand.FinalizeUpgrade(6));
     }
 
     /** Protects the remedy from being cut off in a large cluster. */

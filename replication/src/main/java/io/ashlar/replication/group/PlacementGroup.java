@@ -247,12 +247,15 @@ public final class PlacementGroup {
 
     /** The scrub pass that the oldest running scrub job requests of this group. */
     private ScrubRecord.@Nullable Order wantedScrub(ControlState state) {
+        boolean awaitsTarget =
+                state.placementGroups().get(id) instanceof PgConfig group
+                        && group.lacksTarget()
+                        && environment.rules().has(Rule.UPGRADE_SCRUBS_ALL);
         for (JobRecord job : state.jobs().all().values()) {
             if (job.kind() instanceof JobKind.Scrub(var volume, boolean deep)
                     && job.isRunning()
                     && job.left().contains(id)
-                    && !(UpgradeScrub.waits(state, job, id)
-                            && environment.rules().has(Rule.UPGRADE_SCRUBS_ALL))) {
+                    && !(awaitsTarget && UpgradeScrub.is(job))) {
                 return new ScrubRecord.Order(job.id(), volume, deep);
             }
         }

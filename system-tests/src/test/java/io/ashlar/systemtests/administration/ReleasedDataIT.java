@@ -175,6 +175,11 @@ final class ReleasedDataIT {
 
     private static void finalizeUpgrade(DevCluster cluster, DataSet data) throws Exception {
         cluster.ashlar(1, "upgrade", "finalize", "--yes").orThrow();
+        assertThat(cluster.api(1).get("/v1/jobs"))
+                .as("the scrub that finalize starts")
+                .anyMatch(job ->
+                        job.path("deep").asBoolean()
+                                && job.path("startedBy").asString().startsWith("cluster"));
         assertRecords(cluster, data, FormatVersion.NEWEST.number());
     }
 

@@ -103,8 +103,13 @@ public final class JobRules {
         return begin(step, kind, GroupSet.EMPTY, stamp);
     }
 
+    /** A request for what the {@link UpgradeScrub} does is answered with that job. */
     private static Result startScrub(Step step, JobKind.Scrub kind, JobStamp stamp) {
         ControlState state = step.state();
+        Optional<JobRecord> same = state.jobs().openLike(kind).filter(UpgradeScrub::is);
+        if (same.isPresent() && step.isVersion6()) {
+            return step.applied(state, same.get().id());
+        }
         Integer pool = null;
         if (kind.volume().isPresent()) {
             VolumeId id = kind.volume().get();

@@ -1,9 +1,15 @@
-package io.ashlar.chunkstore;
+package io.ashlar.chunkstore.rocks.space;
 
 import static io.ashlar.chunkstore.TestDevice.NEXT_PG;
 import static io.ashlar.chunkstore.TestDevice.PG;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.chunkstore.ChangedRange;
+import io.ashlar.chunkstore.DeviceConfig;
+import io.ashlar.chunkstore.SmallDisk;
+import io.ashlar.chunkstore.StoreOp;
+import io.ashlar.chunkstore.TestDevice;
+import io.ashlar.chunkstore.WriteResult;
 import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.PgId;
@@ -20,13 +26,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A deleted change record gives its space back, without further writes. */
-class ChangeRecordSpaceTest {
+class DeletedRecordsTest {
     private static final int PAGE_RANGES = 1_000;
     private static final int PAGES = 200;
     private static final long MIB = 1 << 20;
@@ -63,6 +70,7 @@ class ChangeRecordSpaceTest {
 
     /** RocksDB would wait for as much free space as the record takes. */
     @Test
+    @Tag("needs.root")
     void onADiskThatHasLessSpaceThanTheRecord() throws IOException {
         try (SmallDisk disk = SmallDisk.mount(directory, 160);
                 TestDevice device = withRecord(disk.device(), TICK_NANOS, 3 * PAGES)) {
