@@ -27,6 +27,9 @@ import picocli.CommandLine.Parameters;
         description = "Create, list and rotate the cluster keys, on which all encryption depends.",
         addMethodSubcommands = false)
 public final class KeyCommand {
+    /** The cluster cannot know which of these files still exist. */
+    private static final String KEEP_OLDER_KEYS =
+            "Keep the older keys in the key files: exported streams, state exports and copies of disks need the key of their time.";
 
     @Command(
             name = "create",
@@ -68,23 +71,27 @@ public final class KeyCommand {
             description = {
                 "List the cluster keys, newest last, with the nodes that have them and what they"
                         + " encrypt.",
-                "An old key that encrypts nothing can be removed from the key files."
+                KEEP_OLDER_KEYS
             })
     void list(@Mixin Connection connection) {
         connection.print(Api.listKeys(), KeyCommand::keys);
     }
 
-    private static String keys(List<Schemas.Key> keys) {
+    static String keys(List<Schemas.Key> keys) {
         return Table.of(keys)
-                .column("KEY", Schemas.Key::id)
-                .column("NODES", key -> Words.join(", ", key.nodes()))
-                .column("VOLUMES", Schemas.Key::volumes)
-                .column("HOSTS", Schemas.Key::hosts)
-                .column("REPOSITORIES", key -> Objects.requireNonNullElse(key.repositories(), 0))
-                .column("PEERS", key -> Objects.requireNonNullElse(key.peers(), 0))
-                .column("CHANNELS", key -> Objects.requireNonNullElse(key.channels(), 0))
-                .column("SSO", key -> Objects.requireNonNullElse(key.providers(), 0))
-                .render();
+                        .column("KEY", Schemas.Key::id)
+                        .column("NODES", key -> Words.join(", ", key.nodes()))
+                        .column("VOLUMES", Schemas.Key::volumes)
+                        .column("HOSTS", Schemas.Key::hosts)
+                        .column(
+                                "REPOSITORIES",
+                                key -> Objects.requireNonNullElse(key.repositories(), 0))
+                        .column("PEERS", key -> Objects.requireNonNullElse(key.peers(), 0))
+                        .column("CHANNELS", key -> Objects.requireNonNullElse(key.channels(), 0))
+                        .column("SSO", key -> Objects.requireNonNullElse(key.providers(), 0))
+                        .column("EXPORTS", _ -> "unknown")
+                        .render()
+                + (keys.size() > 1 ? KEEP_OLDER_KEYS + "\n" : "");
     }
 
     @Command(
@@ -101,12 +108,14 @@ public final class KeyCommand {
         connection.print(
                 Api.rotateKeys(),
                 done ->
-                        "everything is encrypted with key "
+                        "the cluster's secrets are encrypted with key "
                                 + done.key()
                                 + "; re-encrypted "
                                 + done.volumes()
                                 + " volumes' keys and "
                                 + done.hosts()
-                                + " hosts' secrets\n");
+                                + " hosts' secrets\n"
+                                + KEEP_OLDER_KEYS
+                                + "\n");
     }
 }

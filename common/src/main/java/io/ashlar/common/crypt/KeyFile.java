@@ -28,6 +28,7 @@ public final class KeyFile {
             """
             # Cluster keys of Ashlar: the same file for every node, readable by the node's user only.
             # Keep a copy in a safe place: without the keys, nobody can read encrypted volumes.
+            # Keep the older keys too: exported streams and state exports need the key of their time.
             """;
 
     private KeyFile() {}

@@ -228,10 +228,7 @@ public record KeyOperations(
                 Base64.getEncoder().encodeToString(key.key().reveal()));
     }
 
-    /**
-     * Re-encrypts all secrets with the newest key, so that older keys can be removed from the
-     * files.
-     */
+    /** Re-encrypts the control state's secrets with the newest key. Exports keep their keys. */
     public Schemas.KeysRotated rotate() {
         LocalKeys own = localKeys.get();
         KeyId newest = own.keys().newest().orElseThrow(() -> noKey(own));

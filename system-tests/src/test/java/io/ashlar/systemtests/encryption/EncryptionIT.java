@@ -258,7 +258,8 @@ final class EncryptionIT {
         assertThat(rotated.path("volumes").asInt()).isEqualTo(4);
         JsonNode old = cluster.ashlarJson(3, "key", "list").path(0);
         assertThat(old.path("hosts").asInt() + old.path("volumes").asInt()).isZero();
-        // Nothing rests on the old one any more.
+        assertThat(cluster.ashlar(3, "key", "list").output()).contains("Keep the older keys");
+        // Without it the cluster works, but its exports cannot be read.
         List<String> lines = Files.readAllLines(file);
         String id = old.path("id").asString();
         lines.removeIf(line -> line.startsWith(id));
