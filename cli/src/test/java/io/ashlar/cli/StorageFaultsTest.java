@@ -237,6 +237,7 @@ class StorageFaultsTest {
         Awaitility.await()
                 .atMost(TIMEOUT)
                 .until(() -> !node.isAlive() || Files.readString(log).contains("is up:"));
+        assertThat(health()).contains("WRITES_NOT_DURABLE", data + " (its file system is tmpfs)");
         node.destroyForcibly().waitFor(TIMEOUT);
         assertThat(log).content().contains("is up:", "FILE_SYSTEM_VOLATILE");
 
@@ -256,6 +257,30 @@ class StorageFaultsTest {
                 .anyMatch(line -> line.startsWith("CRITICAL DISK_UNUSABLE " + data));
     }
 
+    private static String health() {
+        return run("health -o json --api=http://" + ADDRESS + ":17480").output();
+    }
+
+    @Test
+    void aRunningNodeReportsADiskThatNoLongerGetsFlushes() throws Exception {
+        Path disk = mounts.loop(root.resolve("image"), 8 * GIB);
+        Path data = mounts.ext4("data", disk);
+        start(configure(CLUSTER, 1, data));
+        Awaitility.await().atMost(TIMEOUT).until(() -> health().contains("conditions"));
+        assertThat(health()).doesNotContain("WRITES_NOT_DURABLE");
+
+        mounts.stopFlushes(disk);
+        Awaitility.await().atMost(TIMEOUT).until(() -> health().contains("WRITES_NOT_DURABLE"));
+    }
+
+    @Test
+    void theSetUpRefusesAnyDirectoryInMemory() throws Exception {
+        Path memory = mounts.mount("memory", "-t", "tmpfs", "-o", "size=16g", "tmpfs");
+        assertRefused("FILE_SYSTEM_VOLATILE", memory, options(memory));
+        metadata = memory;
+        assertRefused("FILE_SYSTEM_VOLATILE", memory, options(directory("data")));
+    }
+
     @Test
     void aConfiguredNodeNeedsItsMetadataDirectory() throws Exception {
         metadata = root.resolve("missing");
@@ -268,7 +293,7 @@ class StorageFaultsTest {
         Path image = mounts.tmpfs("memory").resolve("image");
         Path outer = mounts.ext4("outer", mounts.loop(image, 16 * GIB));
         Path inner = mounts.ext4("inner", mounts.loop(outer.resolve("image"), 8 * GIB));
-        assertWarned("CRITICAL FILE_SYSTEM_VOLATILE", inner, options(inner));
+        assertRefused("FILE_SYSTEM_VOLATILE", inner, options(inner));
         Files.delete(image);
         assertThat(findings(options(inner)))
                 .anyMatch(line -> line.startsWith("CRITICAL FILE_SYSTEM_VOLATILE " + inner));
@@ -295,7 +320,7 @@ class StorageFaultsTest {
         Path data = mounts.ext4("data", mounts.loop(lower));
         assertThat(findings(options(data))).noneMatch(line -> line.contains("devtmpfs"));
         mounts.stopFlushes(lower);
-        assertWarned("CRITICAL WRITE_CACHE_NOT_FLUSHED", data, options(data));
+        assertRefused("WRITE_CACHE_NOT_FLUSHED", data, options(data));
     }
 
     @Test
@@ -320,7 +345,7 @@ class StorageFaultsTest {
         }
         Path first = top.resolve("a");
         Path second = mounts.mount("second", "-o", "subvol=b", disk);
-        assertWarned("WARNING DISK_SHARED", second, options(first, second));
+        assertRefused("FILE_SYSTEM_VOLATILE", first, options(first, second));
         assertThat(findings(options(first, second)))
                 .contains("WARNING DISK_SHARED " + second + " it shares a disk with " + first)
                 .anyMatch(line -> line.startsWith("CRITICAL FILE_SYSTEM_VOLATILE " + first));

@@ -320,6 +320,7 @@ final class DevNode {
         List<String> options = new ArrayList<>();
         options.add("-XX:ErrorFile=" + directory.resolve("hs_err_pid%p.log"));
         options.add("-Djava.io.tmpdir=" + directory.resolve("tmp"));
+        options.add("-Dashlar.development=true");
         if (!NodeJvm.isLarge(heap)) { // the cache is made with a small heap
             startCache().ifPresent(cache -> options.add("-XX:AOTCache=" + cache));
         }

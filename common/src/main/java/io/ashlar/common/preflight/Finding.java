@@ -73,11 +73,9 @@ public record Finding(
         return new Finding(code, Severity.WARNING, subject, message, effect, remedy);
     }
 
-    /** With the other critical findings a node runs, but can lose data. */
-    public boolean preventsStart() {
-        return severity == Severity.CRITICAL
-                && code != Code.FILE_SYSTEM_VOLATILE
-                && code != Code.WRITE_CACHE_NOT_FLUSHED;
+    /** Whether a node runs there, but loses acknowledged writes when its power fails. */
+    public boolean losesWrites() {
+        return code == Code.FILE_SYSTEM_VOLATILE || code == Code.WRITE_CACHE_NOT_FLUSHED;
     }
 
     /** All of it in one line, for an error message or a log. */

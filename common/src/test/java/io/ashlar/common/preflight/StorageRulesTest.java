@@ -81,7 +81,9 @@ class StorageRulesTest {
         List<Finding> found =
                 FileSystemRules.of(List.of(data(1, type, options, fstab, device, cache)));
         assertThat(summary(found)).isEqualTo(expected);
-        assertThat(found).noneMatch(Finding::preventsStart);
+        assertThat(found)
+                .allMatch(each ->
+                        each.losesWrites() == (each.severity() == Finding.Severity.CRITICAL));
     }
 
     @Test

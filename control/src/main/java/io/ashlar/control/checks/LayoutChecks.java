@@ -29,6 +29,7 @@ record LayoutChecks(ClusterSurvey survey, Raised raised) {
         for (Pool pool : state.pools().values()) {
             checkReplicas(state, pool, health);
             checkLayout(state, pool);
+            checkMinimum(pool);
         }
         checkVoters();
     }
@@ -85,6 +86,18 @@ record LayoutChecks(ClusterSurvey survey, Raised raised) {
                     HealthCode.LAYOUT_UNSAFE,
                     Subjects.pool(pool.name()),
                     "pool " + pool.name() + " " + problem);
+        }
+    }
+
+    private void checkMinimum(Pool pool) {
+        if (Topology.hasLowMinimum(pool)) {
+            raised.add(
+                    HealthCode.IN_SYNC_MIN_LOW,
+                    Subjects.pool(pool.name()),
+                    "pool %s accepts writes with only 1 of its %s replicas in sync"
+                            .formatted(pool.name(), pool.replicas()),
+                    "once the missing nodes are back, run 'ashlar pool set %s --in-sync-min 2'"
+                            .formatted(pool.name()));
         }
     }
 

@@ -6,6 +6,7 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.PrintableText;
+import io.ashlar.common.preflight.Finding;
 import io.ashlar.control.checks.conditions.HealthCode;
 import io.ashlar.control.checks.conditions.Subjects;
 import io.ashlar.metadata.cluster.NodeRecord;
@@ -135,6 +136,23 @@ public record LocalChecks(NodeId node) {
                                         .map(Path::toString)
                                         .collect(Collectors.joining(", "))),
                 "run 'chmod o-rwx' on each");
+    }
+
+    /**
+     * @param findings about the node's directories
+     */
+    public List<Condition> durability(List<Finding> findings) {
+        List<Finding> lossy = findings.stream().filter(Finding::losesWrites).toList();
+        return raiseIf(
+                !lossy.isEmpty(),
+                HealthCode.WRITES_NOT_DURABLE,
+                "node %s does not store writes durably in %s"
+                        .formatted(
+                                node.value(),
+                                lossy.stream()
+                                        .map(each -> each.subject() + " (" + each.message() + ")")
+                                        .collect(Collectors.joining(", "))),
+                "run 'ashlar check' as root on it, which names the remedy for each directory");
     }
 
     /**

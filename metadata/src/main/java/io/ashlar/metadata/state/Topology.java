@@ -95,6 +95,11 @@ public final class Topology {
         return Math.max(1, layout.spansSites() ? replicas / 2 : replicas - 1);
     }
 
+    /** Whether a pool accepts writes with a single replica, although its default is more. */
+    public static boolean hasLowMinimum(Pool pool) {
+        return pool.inSyncMinWanted() == 1 && defaultMinimum(pool.layout(), pool.replicas()) > 1;
+    }
+
     /** Empty if the host is in none. */
     public static String siteOfHost(ControlState state, String host) {
         return state.sites().hosts().getOrDefault(state.knownName(host), "");

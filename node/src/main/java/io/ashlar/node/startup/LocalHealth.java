@@ -2,11 +2,14 @@ package io.ashlar.node.startup;
 
 import ch.qos.logback.classic.Logger;
 import io.ashlar.api.Schemas.Condition;
+import io.ashlar.common.files.PrivateDirectory;
+import io.ashlar.common.preflight.Finding;
 import io.ashlar.common.time.Clock;
 import io.ashlar.control.checks.LocalChecks;
 import io.ashlar.control.health.LoggedEvents;
 import io.ashlar.node.configuration.NodeConfiguration;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -15,11 +18,26 @@ import org.slf4j.LoggerFactory;
 
 /** Collects the health conditions that the parts of this node report. Thread-safe. */
 final class LocalHealth implements AutoCloseable {
+    /** Set by {@code ashlar dev}, whose clusters may be on any disk. */
+    private static final boolean IS_DEVELOPMENT = Boolean.getBoolean("ashlar.development");
+
+    private static final Duration STORAGE_INTERVAL = Duration.ofSeconds(10);
+
+    /** A scan that gave up on a hung disk would leave a thread behind each time. */
+    private static final Duration STORAGE_TIMEOUT = Duration.ofDays(365);
+
     private final List<Supplier<List<Condition>>> sources = new CopyOnWriteArrayList<>();
     private final Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     private final LoggedEvents events;
 
-    LocalHealth(NodeConfiguration configuration, DescriptorBudget descriptors, Clock clock) {
+    /**
+     * @param findings those of the start
+     */
+    LocalHealth(
+            NodeConfiguration configuration,
+            List<Finding> findings,
+            DescriptorBudget descriptors,
+            Clock clock) {
         events = new LoggedEvents(configuration.node(), clock);
         events.setContext(root.getLoggerContext());
         events.start();
@@ -27,12 +45,26 @@ final class LocalHealth implements AutoCloseable {
 
         LocalChecks checks = new LocalChecks(configuration.node());
         Path metadata = configuration.metadataDirectory();
-        ExposedDirectories directories =
-                new ExposedDirectories(
-                        Stream.concat(Stream.of(metadata), configuration.dataDirectories().stream())
-                                .toList());
+        List<Path> directories =
+                Stream.concat(Stream.of(metadata), configuration.dataDirectories().stream())
+                        .toList();
+        var exposed =
+                new DiskScan<Path>(
+                        List.of(),
+                        () -> directories.stream().filter(PrivateDirectory::isExposed).toList(),
+                        Duration.ZERO,
+                        clock);
         add(events::conditions);
-        add(() -> checks.directoryModes(directories.find()));
+        add(() -> checks.directoryModes(exposed.find()));
+        if (!IS_DEVELOPMENT) {
+            var storage =
+                    new DiskScan<>(
+                            findings,
+                            () -> Preflight.examine(configuration, false, STORAGE_TIMEOUT),
+                            STORAGE_INTERVAL,
+                            clock);
+            add(() -> checks.durability(storage.find()));
+        }
         add(() -> checks.exposure(NodeSecurity.isExposed(configuration)));
         add(() -> checks.metadataDisk(metadata, metadata.toFile().getUsableSpace()));
         add(() -> checks.openFiles(descriptors.isLimited(), descriptors.iscsiConnections()));

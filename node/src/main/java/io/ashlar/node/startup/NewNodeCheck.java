@@ -13,10 +13,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Checks whether a new node could start with a configuration, and writes nothing. {@code ashlar
- * cluster init} and {@code ashlar node join} run it. Prints a warning per line, or the problems and
- * exits with a code other than 0. With a second argument the node rejoins, and may have its former
- * directories.
+ * Checks whether a new node could start with a configuration and would keep its data, and writes
+ * nothing. {@code ashlar cluster init} and {@code ashlar node join} run it. Prints a warning per
+ * line, or the problems and exits with a code other than 0. With a second argument the node
+ * rejoins, and may have its former directories.
  */
 public final class NewNodeCheck {
     private static final Duration DISK_TIMEOUT = Duration.ofSeconds(30);
@@ -29,7 +29,10 @@ public final class NewNodeCheck {
         try {
             List<Finding> findings =
                     check(ConfigurationFile.read(Path.of(arguments[0])), arguments.length > 1);
-            List<Finding> problems = findings.stream().filter(Finding::preventsStart).toList();
+            List<Finding> problems =
+                    findings.stream()
+                            .filter(each -> each.severity() == Finding.Severity.CRITICAL)
+                            .toList();
             (problems.isEmpty() ? findings : problems)
                     .forEach(finding -> System.out.println(finding.line()));
             System.exit(problems.isEmpty() ? 0 : OperatorException.EXIT_START);

@@ -8,6 +8,7 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Reason;
 import io.ashlar.common.Shard;
+import io.ashlar.common.preflight.Finding;
 import io.ashlar.common.time.BootTimeClock;
 import io.ashlar.common.time.Clock;
 import io.ashlar.control.LocalNode;
@@ -229,8 +230,9 @@ public final class NodeAssembly implements AutoCloseable {
 
     private Base openBase() {
         DescriptorBudget descriptors = DescriptorBudget.ofThisProcess(configuration);
-        Preflight.check(configuration);
-        LocalHealth health = opened("health", new LocalHealth(configuration, descriptors, clock));
+        List<Finding> findings = Preflight.check(configuration);
+        LocalHealth health =
+                opened("health", new LocalHealth(configuration, findings, descriptors, clock));
         health.add(() -> tasks.conditions(checks));
         Optional<Ucx> ucx = configuration.ucx().map(settings -> opened("UCX", openUcx(settings)));
         UUID bootId = BootId.read();

@@ -41,24 +41,34 @@ final class Preflight {
     private Preflight() {}
 
     /**
-     * @throws OperatorException for the first problem that prevents the start
+     * @return the findings that do not prevent the start
+     * @throws OperatorException for the first problem that does
      */
-    static void check(NodeConfiguration configuration) {
+    static List<Finding> check(NodeConfiguration configuration) {
         ports(configuration);
-        for (Finding finding : directories(configuration, false, DISK_TIMEOUT)) {
-            if (finding.preventsStart() && REFUSED.contains(finding.code())) {
+        List<Finding> findings = directories(configuration, false, DISK_TIMEOUT);
+        for (Finding finding : findings) {
+            boolean isCritical = finding.severity() == Finding.Severity.CRITICAL;
+            if (isCritical && REFUSED.contains(finding.code())) {
                 throw configuration.refusal("metadataDirectory", finding.line(), null);
-            } else if (finding.severity() == Finding.Severity.CRITICAL) {
+            } else if (isCritical) {
                 LOG.warn("{}", finding.line());
             } else if (finding.code() != Code.NOT_CHECKED) { // the node's user cannot ask drives
                 LOG.info("{}", finding.line());
             }
         }
+        return findings;
     }
 
     static List<Finding> directories(
             NodeConfiguration configuration, boolean isNewNode, Duration timeout) {
         MetadataReserve.releaseForStart(configuration.metadataDirectory());
+        return examine(configuration, isNewNode, timeout);
+    }
+
+    /** Changes nothing, so a running node can repeat it. */
+    static List<Finding> examine(
+            NodeConfiguration configuration, boolean isNewNode, Duration timeout) {
         var identity = NodeIdentity.of(configuration.cluster(), configuration.node().value());
         var plan =
                 new StoragePlan(

@@ -72,6 +72,7 @@ public final class RdmaNode implements AutoCloseable {
                 -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTReplayTraining \\
                 -D{,org.apache.ratis.thirdparty.}io.netty.{jfr.enabled=false,leakDetection.level=disabled} \\
                 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \\
+                -Dashlar.development=true \\
                 -Djava.io.tmpdir="$PWD" -cp "$(ls "$target"/ashlar-cli-*.jar "$target"/dist/lib/*.jar | paste -sd:)" \\
                 io.ashlar.node.Main --config "$PWD/node.yaml"
             """;

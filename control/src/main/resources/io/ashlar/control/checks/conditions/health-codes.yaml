@@ -263,6 +263,13 @@ INDEX_DISK_NEARLY_FULL:
   confirm: >-
     `df` shows the SSD below both limits.
 
+IN_SYNC_MIN_LOW:
+  cause: A pool has `--in-sync-min 1`, although it has enough replicas for a higher minimum.
+  effect: While the other replicas are down, new writes have one copy, and are lost if its disk fails.
+  remedy: Once a second replica is in sync, run `ashlar pool set POOL --in-sync-min 2`.
+  confirm: >-
+    `ashlar pool list` shows the higher minimum.
+
 JOB_FAILED:
   cause: A volume's job failed in the last day, and was not started again.
   effect: The operation is incomplete.
@@ -588,7 +595,7 @@ RESTORE_STALLED:
 SCHEDULE_EMPTY:
   cause: All volumes of a schedule are deleted, or in the trash.
   effect: It takes no snapshots.
-  remedy: Restore them, name others with `ashlar snapshot schedule set NAME VOLUMES`, or delete the schedule.
+  remedy: Restore them, add others with `ashlar snapshot schedule set NAME --add VOLUME`, or delete the schedule.
   confirm: >-
     `ashlar snapshot schedule list` shows volumes for each schedule.
 
@@ -605,7 +612,7 @@ SCHEDULE_SKIPS_VOLUME:
     scheduled one, or only its mirror's destination has a schedule for it. It cannot be muted under the cluster lock.
   effect: The volume gets no scheduled snapshots or backups.
   remedy: >-
-    Let the import or restore finish. Otherwise name the volume with `ashlar snapshot schedule set NAME VOLUMES`, for a
+    Let the import or restore finish. Otherwise add the volume with `ashlar snapshot schedule set NAME --add VOLUME`, for a
     mirror on its source.
   confirm: >-
     `ashlar snapshot list` has a snapshot of the volume after the next run.
@@ -745,7 +752,8 @@ VOLUME_NOT_BACKED_UP:
   cause: A backup policy has [lost volumes](backups.md#which-volumes), which the message names, or has none.
   effect: These volumes get no backups, and retention removes their old ones.
   remedy: >-
-    Name its volumes again with `ashlar backup policy set POLICY VOLUMES`, or delete the policy. Divide more than 256
+    Add a volume with `ashlar backup policy set POLICY --add VOLUME`, forget one with `--remove`, or delete the
+    policy. Divide more than 256
     volumes among several policies.
   confirm: After the next backup, `ashlar backup list REPOSITORY` shows it with those volumes.
 
@@ -755,3 +763,15 @@ WITNESS_HAS_CA_KEY:
   effect: Whoever reads the witness's disk can impersonate any node.
   remedy: As root on the witness, and **not on a server**, run `shred -u` on the file that the condition names.
   confirm: The witness's `ca.key` is gone or empty.
+
+WRITES_NOT_DURABLE:
+  cause: >-
+    A node's metadata, index or data directory is in memory, or on a disk whose write cache gets no flushes
+    ([findings](check.md#findings)).
+  effect: A power failure or a crash of the server loses writes that the node has acknowledged.
+  remedy: >-
+    Run `ashlar check` as root on the node, and follow its remedy. Replace a data directory in memory like a
+    [disk that works](disks.md#take-out-a-disk-that-works). To move a metadata or index directory, stop the node, copy
+    the directory to a disk with `cp -a`, and change the configuration.
+  confirm: >-
+    `ashlar check` has no critical finding.
