@@ -68,6 +68,11 @@ public record Call<T>(
         return with("dryRun", true);
     }
 
+    /** The same change, with the confirmation that it may reduce protection. */
+    public Call<T> reducingProtection() {
+        return with("reduceProtection", true);
+    }
+
     /**
      * One page of a list.
      *

@@ -27,7 +27,7 @@ info:
     of this document increases; ignore unknown fields. Changes with unknown fields or query
     parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
     body.
-  version: 1.10.0
+  version: 1.11.0
   x-ashlar-release: 0.7.0
   license:
     name: Apache License 2.0
@@ -513,7 +513,7 @@ paths:
         '200': {description: Pools, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Pool'}}}}}
         default: {$ref: '#/components/responses/Failure'}
     post:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ReduceProtection'}]
       operationId: createPool
       x-ashlar-handler: {call: cluster.pools.create}
       tags: [pools]
@@ -536,7 +536,7 @@ paths:
       summary: One pool.
       x-ashlar-role: viewer
       x-ashlar-projects: true
-      x-ashlar-verbs: [pool show, pool set]
+      x-ashlar-verbs: [pool show]
       responses:
         '200': {description: The pool, content: {application/json: {schema: {$ref: '#/components/schemas/Pool'}}}}
         default: {$ref: '#/components/responses/Failure'}
@@ -557,7 +557,7 @@ paths:
   /v1/pools/{pool}/settings:
     parameters: [{name: pool, in: path, required: true, description: Name of a pool, schema: {type: string}}]
     put:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ReduceProtection'}]
       operationId: setPool
       x-ashlar-handler: {call: cluster.pools.set}
       tags: [pools]
@@ -681,7 +681,7 @@ paths:
         '200': {description: 'Jobs, oldest first', content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Job'}}}}}
         default: {$ref: '#/components/responses/Failure'}
     post:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ReduceProtection'}]
       operationId: startJob
       x-ashlar-handler: {call: cluster.jobs.start}
       tags: [jobs]
@@ -782,7 +782,7 @@ paths:
         '200': {description: All settings, content: {application/json: {schema: {$ref: '#/components/schemas/Settings'}}}}
         default: {$ref: '#/components/responses/Failure'}
     patch:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ReduceProtection'}]
       operationId: changeSettings
       x-ashlar-handler: {call: cluster.settings.change}
       tags: [cluster]
@@ -903,7 +903,7 @@ paths:
   /v1/volumes/{volume}/name:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     put:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ReduceProtection'}]
       operationId: renameVolume
       x-ashlar-handler: {call: storage.volumes.rename}
       tags: [volumes]
@@ -919,7 +919,7 @@ paths:
   /v1/volumes/{volume}/labels:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     patch:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ReduceProtection'}]
       operationId: labelVolume
       x-ashlar-handler: {call: storage.volumes.label}
       tags: [volumes]
@@ -1385,7 +1385,7 @@ paths:
       summary: Snapshot schedules.
       x-ashlar-role: viewer
       x-ashlar-projects: true
-      x-ashlar-verbs: [snapshot schedule list, snapshot schedule set]
+      x-ashlar-verbs: [snapshot schedule list]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
         '200': {description: Schedules, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Schedule'}}}}}
@@ -1393,7 +1393,7 @@ paths:
   /v1/schedules/{schedule}:
     parameters: [{name: schedule, in: path, required: true, description: Name of the schedule, schema: {type: string}}]
     put:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ReduceProtection'}]
       operationId: setSchedule
       x-ashlar-handler: {call: storage.schedules.set}
       tags: [snapshots]
@@ -1402,7 +1402,8 @@ paths:
         Snapshots are named by their time in UTC, for example `hourly-20261217-1000`. Each volume
         keeps the newest `keep` of them; snapshots that are renamed or protected, or have clones,
         are not deleted. After a period without a leader, only the most recent missed snapshot is
-        taken. With `dryRun`, `surplus` shows how many a smaller `keep` would delete.
+        taken. With `dryRun` and `reduceProtection`, `surplus` shows how many a smaller `keep` would
+        delete.
       x-ashlar-audit: set snapshot schedule {schedule}
       x-ashlar-role: operator
       x-ashlar-projects: true
@@ -1412,7 +1413,7 @@ paths:
         '200': {description: The schedule, content: {application/json: {schema: {$ref: '#/components/schemas/Schedule'}}}}
         default: {$ref: '#/components/responses/Failure'}
     delete:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ReduceProtection'}]
       operationId: deleteSchedule
       x-ashlar-handler: {call: storage.schedules.delete}
       tags: [snapshots]
@@ -1439,7 +1440,7 @@ paths:
   /v1/backup-repositories/{repository}:
     parameters: [{name: repository, in: path, required: true, description: Name of the repository, schema: {type: string}}]
     put:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ReduceProtection'}]
       operationId: setBackupRepository
       x-ashlar-handler: {call: backup.repositories.set}
       tags: [backups]
@@ -1583,7 +1584,7 @@ paths:
       tags: [backups]
       summary: Backup policies and their progress.
       x-ashlar-role: viewer
-      x-ashlar-verbs: [backup status, backup policy set]
+      x-ashlar-verbs: [backup status]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
         '200': {description: Policies, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/BackupPolicy'}}}}}
@@ -1601,7 +1602,7 @@ paths:
         '200': {description: The policy, content: {application/json: {schema: {$ref: '#/components/schemas/BackupPolicy'}}}}
         default: {$ref: '#/components/responses/Failure'}
     put:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ReduceProtection'}]
       operationId: setBackupPolicy
       x-ashlar-handler: {call: backup.policies.set}
       tags: [backups]
@@ -1617,7 +1618,7 @@ paths:
         '200': {description: The policy, content: {application/json: {schema: {$ref: '#/components/schemas/BackupPolicy'}}}}
         default: {$ref: '#/components/responses/Failure'}
     delete:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ReduceProtection'}]
       operationId: deleteBackupPolicy
       x-ashlar-handler: {call: backup.policies.delete}
       tags: [backups]
@@ -1717,7 +1718,7 @@ paths:
         '200': {description: The snapshot, content: {application/json: {schema: {$ref: '#/components/schemas/Snapshot'}}}}
         default: {$ref: '#/components/responses/Failure'}
     patch:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ReduceProtection'}]
       operationId: changeSnapshot
       x-ashlar-handler: {call: storage.snapshots.change}
       tags: [snapshots]
@@ -2226,6 +2227,9 @@ paths:
       x-ashlar-handler: {call: access.keys.list}
       tags: [keys]
       summary: Cluster keys, newest last, with the nodes that have them and what they encrypt.
+      description: >-
+        The counts are those of the cluster's present state. Exported streams, state exports and
+        copies of disks need the key of their time, so keep a key although its counts are 0.
       x-ashlar-role: viewer
       x-ashlar-verbs: [key list]
       responses:
@@ -2641,7 +2645,7 @@ paths:
         '200': {description: The locks, content: {application/json: {schema: {$ref: '#/components/schemas/Locks'}}}}
         default: {$ref: '#/components/responses/Failure'}
     patch:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ReduceProtection'}]
       operationId: setLocks
       x-ashlar-handler: {call: access.locks.set, caller: true}
       tags: [access]
@@ -2795,7 +2799,7 @@ paths:
   /v1/projects/{project}/quotas:
     parameters: [{$ref: '#/components/parameters/Project'}]
     put:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ReduceProtection'}]
       operationId: setQuotas
       x-ashlar-handler: {call: access.projects.setQuotas}
       tags: [projects]
@@ -3032,6 +3036,7 @@ paths:
       parameters:
         - {$ref: '#/components/parameters/IdempotencyKey'}
         - {$ref: '#/components/parameters/DryRun'}
+        - {$ref: '#/components/parameters/ReduceProtection'}
         - {name: force, in: query, description: 'Even if mirrors use it; they fail until it is paired again', schema: {type: boolean}}
       responses:
         '204': {description: Done}
@@ -3060,7 +3065,7 @@ paths:
       tags: [mirrors]
       summary: Mirrors and their lag.
       x-ashlar-role: viewer
-      x-ashlar-verbs: [mirror status, mirror set, mirror failover, mirror promote, mirror resync]
+      x-ashlar-verbs: [mirror status, mirror failover, mirror promote, mirror resync]
       parameters:
         - {$ref: '#/components/parameters/Limit'}
         - {$ref: '#/components/parameters/After'}
@@ -3091,6 +3096,7 @@ paths:
       parameters:
         - {$ref: '#/components/parameters/IdempotencyKey'}
         - {$ref: '#/components/parameters/DryRun'}
+        - {$ref: '#/components/parameters/ReduceProtection'}
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/SetMirror'}}}}
       responses:
         '200': {description: The mirror, content: {application/json: {schema: {$ref: '#/components/schemas/MirrorStatus'}}}}
@@ -3106,6 +3112,7 @@ paths:
       parameters:
         - {$ref: '#/components/parameters/IdempotencyKey'}
         - {$ref: '#/components/parameters/DryRun'}
+        - {$ref: '#/components/parameters/ReduceProtection'}
         - {name: force, in: query, description: 'Required except on the source, since hosts can then write to the copies', schema: {type: boolean}}
       responses:
         '204': {description: Done}
@@ -3364,6 +3371,14 @@ components:
       description: >-
         If true, the request is validated and answered as usual, but nothing is changed. If the
         result is known only after execution, the response is 204.
+      schema: {type: boolean}
+    ReduceProtection:
+      name: reduceProtection
+      x-ashlar-common: true
+      in: query
+      description: >-
+        If true, the change may reduce the protection of data. Otherwise such a change fails with
+        `reduces_protection` (409), whose message names what it would drop.
       schema: {type: boolean}
     Limit:
       name: limit
@@ -4562,11 +4577,13 @@ components:
       type: object
       additionalProperties: false
       properties:
-        volumes: {type: [array, 'null'], items: {type: string}}
+        volumes: {type: [array, 'null'], items: {type: string}, description: 'Replaces the list, and needs everySeconds and keep. Without it, any field that is absent stays as it is, which needs format version 6'}
         everySeconds: {type: [integer, 'null'], format: int64, description: 'Whole minutes, up to 366 days'}
         atSeconds: {type: [integer, 'null'], format: int64, description: 0 if absent}
         keep: {type: [integer, 'null']}
         lockSeconds: {type: [integer, 'null'], format: int64, description: 'How long to lock each snapshot; unchanged if absent. Needs format version 3'}
+        addVolumes: {type: [array, 'null'], items: {type: string}, description: 'Instead of volumes: adds these, and keeps the others. Needs format version 6'}
+        removeVolumes: {type: [array, 'null'], items: {type: string}, description: 'Instead of volumes: removes these, which may also be deleted ones. Needs format version 6'}
     BackupRepository:
       type: object
       required: [name, url]
@@ -4649,6 +4666,8 @@ components:
         labels: {type: [array, 'null'], items: {type: string}, description: 'Each KEY or KEY=VALUE; also selects the volumes that have all of them. Needs format version 3'}
         project: {type: [string, 'null'], description: 'Also selects its volumes, or with labels those that match both; empty for none. Needs format version 3'}
         forgetLost: {type: [boolean, 'null'], description: 'Stop reporting the backups that the repository has lost'}
+        addVolumes: {type: [array, 'null'], items: {type: string}, description: 'Instead of volumes: adds these, and keeps the others. Needs format version 6'}
+        removeVolumes: {type: [array, 'null'], items: {type: string}, description: 'Instead of volumes: removes these, which may also be deleted ones. Needs format version 6'}
     BackupPolicy:
       type: object
       required: [name, repository, volumes, everySeconds, atSeconds, keepLast, keepDaily, keepWeekly, keepMonthly, bytesPerSecond, verifySeconds, series, isRequested, isVerifying, damaged, repositoryBytes]

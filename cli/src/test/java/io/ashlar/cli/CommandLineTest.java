@@ -8,10 +8,10 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.commands.ApiBatch;
 import io.ashlar.cli.commands.TopCommand;
-import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.text.Progress;
 import io.ashlar.cli.text.StatusText;
 import io.ashlar.cli.text.Terminal;
+import io.ashlar.common.TimeSpan;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -877,34 +877,21 @@ class CommandLineTest {
     /** Protects snapshots and volumes of a schedule from a line that was meant for another one. */
     @Test
     void aChangedScheduleTellsWhatItLoses() {
-        String schedule =
+        status = 409;
+        answers.put(
+                "/v1/schedules/hourly",
                 """
-                {"name": "hourly", "volumes": [%s], "everySeconds": 3600, "atSeconds": 0,
-                 "keep": 24, "done": "", "next": "soon", "surplus": %d}
-                """;
-        answers.put("/v1/schedules", "[" + schedule.formatted("\"db\", \"logs\"", 1) + "]");
-        answers.put("/v1/schedules/hourly", schedule.formatted("\"db\"", 22));
-        String[] set = {
-            "snapshot",
-            "schedule",
-            "set",
-            "hourly",
-            "db",
-            "--every",
-            "1h",
-            "--keep",
-            "3",
-            "--api",
-            api
-        };
-        assertThat(ashlar(set)).isEqualTo(1);
-        assertThat(err.toString())
-                .contains("no more snapshots of logs", "delete 21 snapshots", "--yes");
-        assertThat(queries).last().isEqualTo("dryRun=true");
-        set[3] = "daily";
-        answers.put("/v1/schedules/daily", schedule.formatted("\"db\"", 0));
-        assertThat(ashlar(set)).isZero();
-        assertThat(queries).last().isEqualTo("null");
+                {"code": "reduces_protection", "remedy": "confirm it",
+                 "message": "this would stop the snapshots of logs by schedule hourly"}
+                """);
+        String set = "snapshot schedule set hourly db --every 1h --keep 3 --api " + api;
+        assertThat(ashlar(set.split(" "))).isEqualTo(1);
+        assertThat(err.toString()).contains("pass --yes to stop the snapshots of logs");
+        assertThat(queries).containsExactly("null");
+
+        // A node of release 0.7.0 refuses the parameter, so the first attempt goes without it.
+        ashlar((set + " --yes").split(" "));
+        assertThat(queries).containsExactly("null", "null", "reduceProtection=true");
     }
 
     /** Protects who only wants to know, and who reads the answer. */

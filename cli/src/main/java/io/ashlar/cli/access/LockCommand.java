@@ -4,8 +4,9 @@ import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
-import io.ashlar.cli.common.TimeSpan;
+import io.ashlar.cli.client.ReducingConnection;
 import io.ashlar.cli.text.Table;
+import io.ashlar.common.TimeSpan;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -35,7 +36,7 @@ public final class LockCommand {
                 "Once it is on, a weaker setting takes effect only after the delay."
             })
     void set(
-            @Mixin Connection connection,
+            @Mixin ReducingConnection connection,
             @Option(
                             names = "--delay",
                             paramLabel = "TIME",

@@ -2,12 +2,12 @@ package io.ashlar.cli.backup;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.backup.Backup;
-import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.text.Fields;
 import io.ashlar.cli.text.Table;
 import io.ashlar.cli.text.Words;
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.PrintableText;
+import io.ashlar.common.TimeSpan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -74,7 +74,7 @@ final class BackupText {
     }
 
     /** The volumes that a policy names explicitly or selects by label or project. */
-    static List<String> volumes(Schemas.BackupPolicy policy) {
+    private static List<String> volumes(Schemas.BackupPolicy policy) {
         return Stream.concat(
                         policy.volumes().stream(),
                         Objects.requireNonNullElse(policy.selectedVolumes(), List.<String>of())

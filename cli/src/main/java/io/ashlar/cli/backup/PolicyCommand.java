@@ -5,9 +5,8 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
-import java.util.ArrayList;
+import io.ashlar.cli.common.VolumeListOptions;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,6 +23,8 @@ final class PolicyCommand {
 
     /** The settings of a policy; one that is absent stays as it is. */
     static final class Settings {
+        @Mixin VolumeListOptions changes = new VolumeListOptions();
+
         @Option(names = "--repository", paramLabel = "NAME", description = "Where its backups go.")
         @Nullable String repository;
 
@@ -116,7 +117,9 @@ final class PolicyCommand {
                     connection.optionalSeconds(verifyEvery),
                     withoutEmpty(labels),
                     project,
-                    forgetLost ? true : null);
+                    forgetLost ? true : null,
+                    changes.added(),
+                    changes.removed());
         }
     }
 
@@ -124,7 +127,7 @@ final class PolicyCommand {
             name = "set",
             description = {
                 "Create a policy and start its first backup, or change a policy.",
-                "Settings that are not given stay as they are. Asks for confirmation if this removes volumes, or keeps fewer backups."
+                "Settings that are not given stay as they are. Asks for confirmation if this removes volumes, changes the repository, or takes, keeps or verifies less."
             })
     void set(
             @Mixin ConfirmingConnection connection,
@@ -137,14 +140,10 @@ final class PolicyCommand {
                             split = ",",
                             arity = "0..1",
                             description =
-                                    "The volumes, separated by commas; all are captured at the same point in time. '' to use only --label and --project.")
+                                    "All volumes that it names, separated by commas; they are captured at the same point in time. '' to use only --label and --project.")
                     @Nullable List<String> volumes) {
         Schemas.SetBackupPolicy wanted = settings.request(connection, volumes);
-        Optional<Action> loss =
-                connection.confirmation().showsAction()
-                        ? loss(connection, name, wanted)
-                        : Optional.empty();
-        var action = loss.orElse(Action.of("set policy " + name).askingIf(false));
+        var action = Action.of("set policy " + name).askingIf(false);
         if (!connection.proceeds(action, Api.setBackupPolicy(name, wanted))) {
             return;
         }
@@ -156,39 +155,12 @@ final class PolicyCommand {
         }
     }
 
-    /** What a change of an existing policy gives up. */
-    private static Optional<Action> loss(
-            Connection connection, String name, Schemas.SetBackupPolicy wanted) {
-        for (var before : connection.call(Api.listBackupPolicies())) {
-            if (before.name().equals(name)) {
-                var after = connection.call(Api.setBackupPolicy(name, wanted).dryRun());
-                List<String> removed = new ArrayList<>(BackupText.volumes(before));
-                removed.removeAll(BackupText.volumes(after));
-                boolean keepsFewer =
-                        after.keepLast() < before.keepLast()
-                                || after.keepDaily() < before.keepDaily()
-                                || after.keepWeekly() < before.keepWeekly()
-                                || after.keepMonthly() < before.keepMonthly();
-                String what =
-                        "set policy "
-                                + name
-                                + (removed.isEmpty()
-                                        ? ""
-                                        : ", stop backing up " + String.join(", ", removed))
-                                + (keepsFewer ? ", and keep fewer backups after the next one" : "");
-                return Optional.of(Action.of(what).deletingIf(keepsFewer))
-                        .filter(_ -> keepsFewer || !removed.isEmpty());
-            }
-        }
-        return Optional.empty();
-    }
-
     @Command(name = "delete", description = "Delete a policy; its backups are kept.")
     void delete(
             @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "NAME", description = "The policy.") String name) {
         connection.change(
-                Action.of("delete policy " + name),
+                Action.of("delete policy " + name).askingIf(false),
                 Api.deleteBackupPolicy(name),
                 "policy " + name + " deleted; its backups stay in the repository\n");
     }

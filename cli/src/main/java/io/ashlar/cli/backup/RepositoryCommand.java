@@ -6,6 +6,7 @@ import io.ashlar.backup.store.StoreLocation;
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.ReducingConnection;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.PrintableText;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +32,7 @@ final class RepositoryCommand {
                 "A key file that does not exist is generated. Keep a copy outside the cluster: without it, no backup can be restored after the cluster is lost."
             })
     void add(
-            @Mixin Connection connection,
+            @Mixin ReducingConnection connection,
             @Mixin LocationOptions options,
             @Option(
                             names = "--create",

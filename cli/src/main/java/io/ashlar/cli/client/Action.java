@@ -4,7 +4,7 @@ package io.ashlar.cli.client;
  * A destructive action, which needs a {@link Confirmation}.
  *
  * @param what completes "this would ..."
- * @param deletes whether it deletes data, now or later
+ * @param deletes whether it deletes data, now or later, or reduces its protection
  * @param asks false if only a dry run shows it
  */
 public record Action(String what, boolean deletes, boolean asks) {
@@ -23,6 +23,10 @@ public record Action(String what, boolean deletes, boolean asks) {
     /** For a command that is destructive only with some arguments. */
     public Action askingIf(boolean isDestructive) {
         return new Action(what, deletes, isDestructive);
+    }
+
+    Action and(String more) {
+        return new Action(what + ", and " + more, deletes, asks);
     }
 
     /** The output of a dry run. */

@@ -1,21 +1,13 @@
 package io.ashlar.cli.client;
 
-import io.ashlar.cli.common.CliException;
-import java.io.Console;
-import java.util.Locale;
 import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
 /**
  * The confirmation options of destructive commands. On a terminal they prompt first. Without one
- * they proceed, unless they delete data.
+ * they proceed, unless they delete data or reduce protection.
  */
-public final class Confirmation {
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Do not ask for confirmation.")
-    private boolean yes;
-
+public final class Confirmation extends YesOption {
     @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
     private boolean dryRun;
 
@@ -35,34 +27,10 @@ public final class Confirmation {
 
     /** Whether the action's description will be shown; otherwise it need not be computed. */
     public boolean showsAction() {
-        return dryRun || !yes;
+        return dryRun || !isGiven();
     }
 
     public boolean isDryRun() {
         return dryRun;
-    }
-
-    /**
-     * Prompts if necessary.
-     *
-     * @throws CliException unless the action is confirmed
-     */
-    public void confirm(Action action) {
-        if (yes || !action.asks()) {
-            return;
-        }
-        Console console = System.console();
-        if (console == null || !console.isTerminal()) {
-            if (action.deletes()) {
-                throw CliException.failed(
-                        "not done, since there is no terminal to confirm on; pass --yes to "
-                                + action.what());
-            }
-            return;
-        }
-        String answer = console.readLine("This will %s. Continue? [y/N] ", action.what());
-        if (answer == null || !answer.strip().toLowerCase(Locale.ROOT).startsWith("y")) {
-            throw CliException.failed("not done");
-        }
     }
 }

@@ -1,6 +1,8 @@
 package io.ashlar.cli.client;
 
 import io.ashlar.api.Call;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 import picocli.CommandLine.Mixin;
 
@@ -10,6 +12,11 @@ public final class ConfirmingConnection extends Connection {
 
     public Confirmation confirmation() {
         return confirmation;
+    }
+
+    @Override
+    public <T> Reply<T> send(Call<T> call) {
+        return confirmation.send(call, super::send);
     }
 
     /** Sends a change after confirmation, or as a dry run, and prints the result. */
@@ -27,6 +34,14 @@ public final class ConfirmingConnection extends Connection {
 
     /** Returns true when the change is confirmed. A dry run is sent and printed here instead. */
     public boolean proceeds(Action action, Call<?> call) {
-        return confirmation.proceeds(action, would -> print(call.dryRun(), would));
+        return confirmation.proceeds(action, _ -> printDryRun(action, call));
+    }
+
+    private <T> void printDryRun(Action action, Call<T> call) {
+        List<String> reductions = new ArrayList<>();
+        Reply<T> reply = YesOption.send(call.dryRun(), super::send, reductions::add);
+        print(
+                reply.json(),
+                (reductions.isEmpty() ? action : action.and(reductions.getFirst()))::would);
     }
 }

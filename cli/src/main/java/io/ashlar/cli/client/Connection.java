@@ -1,8 +1,8 @@
 package io.ashlar.cli.client;
 
 import io.ashlar.api.Call;
-import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.common.ByteSize;
+import io.ashlar.common.TimeSpan;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Stack;

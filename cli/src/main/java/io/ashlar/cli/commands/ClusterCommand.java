@@ -3,11 +3,12 @@ package io.ashlar.cli.commands;
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Connection;
-import io.ashlar.cli.common.TimeSpan;
+import io.ashlar.cli.client.ReducingConnection;
 import io.ashlar.cli.setup.InitCommand;
 import io.ashlar.cli.setup.SecureCommand;
 import io.ashlar.cli.text.Fields;
 import io.ashlar.common.ByteSize;
+import io.ashlar.common.TimeSpan;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -150,7 +151,7 @@ public final class ClusterCommand {
     }
 
     @Command(name = "set", description = "Change the given settings, with immediate effect.")
-    void set(@Mixin Connection connection, @Mixin Changes changes) {
+    void set(@Mixin ReducingConnection connection, @Mixin Changes changes) {
         connection.print(Api.changeSettings(changes.request(connection)), ClusterCommand::text);
     }
 

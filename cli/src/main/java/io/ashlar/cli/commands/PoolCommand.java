@@ -5,6 +5,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.ReducingConnection;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.StatusText;
 import io.ashlar.cli.text.VolumeText;
@@ -42,7 +43,7 @@ public final class PoolCommand {
                 "Its placement groups are spread over all active nodes, and split as the cluster grows."
             })
     void create(
-            @Mixin Connection connection,
+            @Mixin ReducingConnection connection,
             @Parameters(paramLabel = "NAME", description = "Its name.") String name,
             @Option(
                             names = "--replicas",
@@ -152,17 +153,9 @@ public final class PoolCommand {
             @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "NAME", description = "The pool.") String name,
             @Mixin Changes changes) {
-        Schemas.PoolSettings settings = changes.request(connection);
-        Integer replicas = settings.replicas();
-        int present = replicas == null ? 0 : connection.call(Api.showPool(name)).replicas();
-        boolean deletes = replicas != null && replicas < present;
-        String what =
-                deletes
-                        ? "reduce pool " + name + " from " + present + " replicas to " + replicas
-                        : "change pool " + name;
         connection.change(
-                Action.of(what).deletingIf(deletes).askingIf(deletes),
-                Api.setPool(name, settings),
+                Action.of("change pool " + name).askingIf(false),
+                Api.setPool(name, changes.request(connection)),
                 pool -> StatusText.pools(List.of(pool)));
     }
 

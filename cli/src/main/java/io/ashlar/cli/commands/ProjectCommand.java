@@ -6,10 +6,11 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
-import io.ashlar.cli.common.TimeSpan;
+import io.ashlar.cli.client.ReducingConnection;
 import io.ashlar.cli.text.Table;
 import io.ashlar.cli.text.Words;
 import io.ashlar.common.ByteSize;
+import io.ashlar.common.TimeSpan;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -154,7 +155,7 @@ public final class ProjectCommand {
             description =
                     "Change a project's quotas. One below the usage removes nothing, and stops its growth.")
     void set(
-            @Mixin Connection connection,
+            @Mixin ReducingConnection connection,
             @Parameters(paramLabel = "PROJECT", description = "Its name.") String project,
             @Mixin QuotaOptions quotas) {
         if (quotas.isEmpty()) {

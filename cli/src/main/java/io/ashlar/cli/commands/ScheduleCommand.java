@@ -1,13 +1,12 @@
 package io.ashlar.cli.commands;
 
 import io.ashlar.api.Api;
-import io.ashlar.api.Call;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.common.VolumeListOptions;
 import io.ashlar.cli.text.VolumeText;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,28 +29,28 @@ final class ScheduleCommand {
             name = "set",
             description = {
                 "Create or change a schedule. Its snapshots are named NAME-yyyymmdd-hhmm, in UTC.",
-                "Asks for confirmation if this removes volumes from the schedule, or would keep"
-                        + " fewer snapshots than exist."
+                "A list of volumes replaces the present one, and needs --every and --keep. Without it, what is not given stays as it is.",
+                "Asks for confirmation if this removes volumes, or takes, keeps or locks less."
             })
     void set(
             @Mixin ConfirmingConnection connection,
+            @Mixin VolumeListOptions changes,
             @Parameters(index = "0", paramLabel = "NAME", description = "The schedule.")
                     String name,
             @Parameters(
                             index = "1",
                             paramLabel = "VOLUME",
                             split = ",",
-                            arity = "1",
+                            arity = "0..1",
                             description =
-                                    "The volumes, separated by commas; all are captured at the"
+                                    "All of its volumes, separated by commas; they are captured at the"
                                             + " same point in time.")
-                    List<String> volumes,
+                    @Nullable List<String> volumes,
             @Option(
                             names = "--every",
                             paramLabel = "TIME",
-                            required = true,
                             description = "How often, for example 15min, 1h, 1d or 7d.")
-                    String every,
+                    @Nullable String every,
             @Option(
                             names = "--at",
                             paramLabel = "TIME",
@@ -62,9 +61,8 @@ final class ScheduleCommand {
             @Option(
                             names = "--keep",
                             paramLabel = "N",
-                            required = true,
                             description = "How many of its snapshots each volume keeps.")
-                    int keep,
+                    @Nullable Integer keep,
             @Option(
                             names = "--lock",
                             paramLabel = "TIME",
@@ -74,58 +72,16 @@ final class ScheduleCommand {
         Schemas.SetSchedule wanted =
                 new Schemas.SetSchedule(
                         volumes,
-                        connection.seconds(every),
+                        connection.optionalSeconds(every),
                         connection.offsetSeconds(at),
                         keep,
-                        connection.optionalSeconds(lock));
-        var call = Api.setSchedule(name, wanted);
-        Losses losses =
-                connection.confirmation().showsAction()
-                        ? Losses.of(connection, name, call)
-                        : Losses.NONE;
-        var action = Action.of("set schedule " + name + losses).deletingIf(losses.snapshots() > 0);
+                        connection.optionalSeconds(lock),
+                        changes.added(),
+                        changes.removed());
         connection.change(
-                action.askingIf(!losses.equals(Losses.NONE)),
-                call,
+                Action.of("set schedule " + name).askingIf(false),
+                Api.setSchedule(name, wanted),
                 set -> "schedule " + name + " takes its next snapshot at " + set.next() + "\n");
-    }
-
-    /**
-     * What a change of a schedule drops.
-     *
-     * @param volumes that get no more snapshots
-     * @param snapshots how many are pruned at its next run
-     */
-    private record Losses(List<String> volumes, int snapshots) {
-        static final Losses NONE = new Losses(List.of(), 0);
-
-        static Losses of(Connection connection, String name, Call<Schemas.Schedule> change) {
-            for (Schemas.Schedule before : connection.call(Api.listSchedules())) {
-                if (before.name().equals(name)) {
-                    Schemas.Schedule after = connection.call(change.dryRun());
-                    List<String> left = new ArrayList<>(before.volumes());
-                    left.removeAll(after.volumes());
-                    return new Losses(left, Math.max(0, surplus(after) - surplus(before)));
-                }
-            }
-            return NONE;
-        }
-
-        private static int surplus(Schemas.Schedule schedule) {
-            return schedule.surplus() == null ? 0 : schedule.surplus();
-        }
-
-        @Override
-        public String toString() {
-            return (volumes.isEmpty()
-                            ? ""
-                            : ", take no more snapshots of " + String.join(", ", volumes))
-                    + (snapshots == 0
-                            ? ""
-                            : ", and delete "
-                                    + snapshots
-                                    + " snapshots with the next one it takes");
-        }
     }
 
     @Command(name = "list", description = "List the schedules, and when each is next due.")
@@ -138,7 +94,7 @@ final class ScheduleCommand {
             @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "NAME", description = "The schedule.") String name) {
         connection.change(
-                Action.of("delete schedule " + name),
+                Action.of("delete schedule " + name).askingIf(false),
                 Api.deleteSchedule(name),
                 "schedule " + name + " deleted; its snapshots stay\n");
     }

@@ -5,6 +5,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.ReducingConnection;
 import io.ashlar.cli.client.RetryingClient;
 import io.ashlar.cli.client.SnapshotName;
 import io.ashlar.cli.space.SpaceSum;
@@ -232,7 +233,7 @@ public final class SnapshotCommand {
 
     @Command(name = "unprotect", description = "Allow a snapshot to be deleted again.")
     void unprotect(
-            @Mixin Connection connection,
+            @Mixin ReducingConnection connection,
             @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which) {
         change(connection, which, new Schemas.ChangeSnapshot(null, false), "can be deleted");
     }

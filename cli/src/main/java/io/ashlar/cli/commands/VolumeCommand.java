@@ -7,6 +7,7 @@ import io.ashlar.cli.backup.LiveImportCommand;
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.ReducingConnection;
 import io.ashlar.cli.client.Reply;
 import io.ashlar.cli.client.SnapshotName;
 import io.ashlar.cli.export.ExportCommand;
@@ -513,7 +514,7 @@ public final class VolumeCommand {
 
     @Command(name = "rename", description = "Rename a volume; hosts are not affected.")
     void rename(
-            @Mixin Connection connection,
+            @Mixin ReducingConnection connection,
             @Parameters(paramLabel = "NAME", description = "Its current name.") String name,
             @Parameters(paramLabel = "NEW", description = "Its new name.") String wanted) {
         print(
@@ -527,7 +528,7 @@ public final class VolumeCommand {
             description =
                     "Set and remove labels of a volume; 'volume list --label' filters by them.")
     void label(
-            @Mixin Connection connection,
+            @Mixin ReducingConnection connection,
             @Parameters(index = "0", paramLabel = "NAME", description = "The volume.") String name,
             @Parameters(
                             index = "1..*",
@@ -607,7 +608,7 @@ public final class VolumeCommand {
                         + " shows, pauses and cancels the move."
             })
     void movePool(
-            @Mixin Connection connection,
+            @Mixin ReducingConnection connection,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name,
             @Parameters(paramLabel = "POOL", description = "The destination pool.") String pool) {
         JobCommand.start(connection, new Schemas.StartJob("MOVE_POOL", null, name, null, pool));

@@ -19,15 +19,20 @@ public final class CliException extends RuntimeException {
 
     private final String apiCode;
 
+    /** A node's message without its remedy. */
+    private final String problem;
+
     /** Of a node's refusal; otherwise 0. */
     private final int httpStatus;
 
     private CliException(int exitCode, String message) {
-        this(exitCode, message, "", 0);
+        this(exitCode, message, message, "", 0);
     }
 
-    private CliException(int exitCode, String message, String apiCode, int httpStatus) {
+    private CliException(
+            int exitCode, String message, String problem, String apiCode, int httpStatus) {
         super(message);
+        this.problem = problem;
         this.httpStatus = httpStatus;
         this.apiCode = apiCode;
         this.exitCode = exitCode;
@@ -54,6 +59,7 @@ public final class CliException extends RuntimeException {
         return new CliException(
                 EXIT_FAILED,
                 failure.message() + "; " + failure.remedy(),
+                failure.message(),
                 failure.code(),
                 httpStatus);
     }
@@ -61,6 +67,10 @@ public final class CliException extends RuntimeException {
     /** Whether a node has refused the request and changed nothing, and a retry would not help. */
     public boolean isFinalRefusal() {
         return httpStatus / 100 == 4 && !hasApiCode("stale");
+    }
+
+    public String problem() {
+        return problem;
     }
 
     public boolean hasApiCode(String code) {

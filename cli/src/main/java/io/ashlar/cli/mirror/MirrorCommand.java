@@ -6,6 +6,7 @@ import io.ashlar.api.Schemas.MirrorStatus;
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.ReducingConnection;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.Words;
 import java.util.Collections;
@@ -85,26 +86,8 @@ public final class MirrorCommand {
                         connection.bytes(settings.rate),
                         null,
                         settings.snapshots);
-        List<String> removed =
-                volumes != null && connection.confirmation().showsAction()
-                        ? removed(connection, name, volumes)
-                        : List.of();
-        String what =
-                "set mirror "
-                        + name
-                        + (removed.isEmpty()
-                                ? ""
-                                : ", and stop mirroring " + String.join(", ", removed));
-        var action = Action.deleting(what).askingIf(!removed.isEmpty());
+        var action = Action.of("set mirror " + name).askingIf(false);
         connection.change(action, Api.setMirror(name, wanted), MirrorText::details);
-    }
-
-    private static List<String> removed(Connection connection, String name, List<String> kept) {
-        return connection.call(Api.listMirrors()).stream()
-                .filter(mirror -> mirror.name().equals(name))
-                .flatMap(mirror -> mirror.volumes().stream())
-                .filter(volume -> !kept.contains(volume))
-                .toList();
     }
 
     @Command(name = "status", description = "List the mirrors with their lag, or show one.")
@@ -145,7 +128,7 @@ public final class MirrorCommand {
 
     @Command(name = "pause", description = "Stop transfers until 'resume'.")
     void pause(
-            @Mixin Connection connection,
+            @Mixin ReducingConnection connection,
             @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.")
                     String name) {
         setPaused(connection, name, true);
@@ -319,7 +302,7 @@ public final class MirrorCommand {
             @Option(names = "--force", description = "On a destination: let hosts use the copies.")
                     boolean isForced) {
         connection.change(
-                Action.of("delete mirror " + name + "; a new one starts with a full copy"),
+                Action.of("delete mirror " + name).askingIf(false),
                 Api.deleteMirror(name, isForced),
                 "mirror " + name + " deleted on this cluster; its volumes stay\n");
     }

@@ -2,11 +2,11 @@ package io.ashlar.cli.mirror;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.MirrorStatus;
-import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.text.Fields;
 import io.ashlar.cli.text.Table;
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.PrintableText;
+import io.ashlar.common.TimeSpan;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;

@@ -96,7 +96,7 @@ final class PeerCommand {
                                     "Even if mirrors use it; they continue when it is paired again.")
                     boolean isForced) {
         connection.change(
-                Action.of("delete peer " + name),
+                Action.of("delete peer " + name).askingIf(!isForced),
                 Api.removeMirrorPeer(name, isForced),
                 "peer " + name + " deleted\n");
     }

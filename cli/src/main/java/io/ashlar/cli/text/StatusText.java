@@ -3,8 +3,8 @@ package io.ashlar.cli.text;
 import static io.ashlar.cli.text.Words.size;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.common.ByteSize;
+import io.ashlar.common.TimeSpan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

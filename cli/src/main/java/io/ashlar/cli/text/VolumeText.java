@@ -1,8 +1,8 @@
 package io.ashlar.cli.text;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.common.ByteSize;
+import io.ashlar.common.TimeSpan;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;

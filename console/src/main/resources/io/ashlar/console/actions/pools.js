@@ -4,7 +4,7 @@
 /** @import { Values } from "../components/form.js" */
 import { checkboxField, selectField, sideBySide, textField } from "../components/fields.js";
 import { openConfirmation, openForm } from "../components/form.js";
-import { ApiError, path } from "../core/api.js";
+import { path } from "../core/api.js";
 import { duration, SECONDS } from "../core/format.js";
 import { html } from "../core/libraries.js";
 import { parseCount, parseSeconds } from "../core/parse.js";
@@ -86,18 +86,11 @@ export function editPool(pool) {
         textField("Cold after", "cold", { value: duration(coldSeconds) }),
         selectField("Class for fragments", "fragmentClass", [{ value: "same" }, ...CLASSES.slice(1)], fragmentClass),
       ),
-      checkboxField("Allow less redundancy", "mayReduce"),
+      checkboxField("Allow a code and replicas that survive different numbers of failures", "force"),
     ],
     submit: "Save",
     change: (values) => {
       const { replicas, inSyncMin, placementGroups, compression } = poolSettings(values);
-      if ((Number(replicas) < pool.replicas || Number(inSyncMin) < minimum) && !values.mayReduce) {
-        throw new ApiError(
-          "invalid",
-          "the pool's data would survive fewer failures",
-          "allow less redundancy if you want that",
-        );
-      }
       // Unchanged numbers are left out, because setting them needs format version 2.
       const body = {
         compression,
@@ -107,7 +100,7 @@ export function editPool(pool) {
         ...(values.code !== code && { code: values.code }),
         ...(parseSeconds(values.cold) !== coldSeconds && { coldSeconds: parseSeconds(values.cold) }),
         ...(values.fragmentClass !== fragmentClass && { fragmentClass: values.fragmentClass }),
-        ...(values.code !== "none" && values.mayReduce && { force: true }),
+        ...(values.code !== "none" && values.force && { force: true }),
       };
       return { method: "PUT", url: path`/v1/pools/${pool.name}/settings`, body };
     },

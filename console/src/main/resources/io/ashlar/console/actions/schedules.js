@@ -1,10 +1,10 @@
 // Forms that change snapshot schedules.
 
 /** @import { Schedule, SetSchedule } from "contract" */
-import { checkboxField, periodFields, textField, volumesField } from "../components/fields.js";
+import { periodFields, textField, volumesField } from "../components/fields.js";
 import { openConfirmation, openForm, unusedName } from "../components/form.js";
-import { ApiError, path, request } from "../core/api.js";
-import { count, duration, SECONDS } from "../core/format.js";
+import { path, request } from "../core/api.js";
+import { duration, SECONDS } from "../core/format.js";
 import { nothing } from "../core/libraries.js";
 import { parseCount, parseList, parseSeconds } from "../core/parse.js";
 
@@ -27,29 +27,19 @@ export async function editSchedule(schedule) {
         isOptional: true,
         hint: "Such as 14 d. No token can delete a snapshot until then.",
       }),
-      schedule ? checkboxField("Allow a lower number, which deletes snapshots", "mayDelete") : nothing,
     ],
     submit: "Save",
-    change: ({ name, volumes, every, at, keep, lock, mayDelete }) => {
-      if (schedule && Number(keep) < schedule.keep && !mayDelete) {
-        throw new ApiError(
-          "invalid",
-          `this deletes up to ${count(schedule.keep - Number(keep), "snapshot")} of each volume`,
-          "allow a lower number if you want that",
-        );
-      }
-      return {
-        method: "PUT",
-        url: path`/v1/schedules/${schedule?.name ?? unusedName(name, existing)}`,
-        body: /** @satisfies {SetSchedule} */ ({
-          volumes: parseList(volumes),
-          everySeconds: parseSeconds(every),
-          atSeconds: parseSeconds(at),
-          keep: parseCount(keep),
-          lockSeconds: parseSeconds(lock || "0"),
-        }),
-      };
-    },
+    change: ({ name, volumes, every, at, keep, lock }) => ({
+      method: "PUT",
+      url: path`/v1/schedules/${schedule?.name ?? unusedName(name, existing)}`,
+      body: /** @satisfies {SetSchedule} */ ({
+        volumes: parseList(volumes),
+        everySeconds: parseSeconds(every),
+        atSeconds: parseSeconds(at),
+        keep: parseCount(keep),
+        lockSeconds: parseSeconds(lock || "0"),
+      }),
+    }),
     confirmation: ({ name }) => `Saved schedule ${schedule?.name ?? name}.`,
   });
 }

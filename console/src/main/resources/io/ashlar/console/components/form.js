@@ -4,7 +4,7 @@ import { ApiError, request } from "../core/api.js";
 import { html, nothing, render } from "../core/libraries.js";
 import { refresh } from "../core/polling.js";
 import { closeDialogs, newDialog, openMessage } from "./dialog.js";
-import { textField } from "./fields.js";
+import { checkboxField, textField } from "./fields.js";
 import { showSuccess, showToast } from "./toast.js";
 import { codeBlock, errorNotice } from "./widgets.js";
 
@@ -94,6 +94,8 @@ class Form {
   /** @type {ApiError | undefined} */
   #error;
   #keys = new IdempotencyKeys();
+  /** @type {string | undefined} the change, as JSON, of which the cluster has said what protection it drops */
+  #reducing;
 
   /** @param {FormDefinition} definition */
   constructor(definition) {
@@ -111,6 +113,7 @@ class Form {
       html`<form @submit=${(/** @type {SubmitEvent} */ event) => this.#submit(event)}>
         <h2 id="form-title">${title}</h2>
         ${content} ${typedName ? textField(`Type ${typedName} to confirm`, "typed") : nothing} ${errorNotice(this.#error)}
+        ${this.#reducing ? checkboxField("Reduce the protection", "reduceProtection") : nothing}
         <div class="actions">
           <button type="button" @click=${() => this.#dialog.close()}>${this.#isPending ? "Close" : "Cancel"}</button>
           <button type="submit" class=${isDestructive ? "primary danger" : "primary"} aria-disabled=${this.#isPending}>
@@ -137,12 +140,7 @@ class Form {
       if (typedName && values.typed !== typedName) {
         throw new ApiError("invalid", "that is another name", `type ${typedName}`);
       }
-      const change = this.#definition.change(values);
-      /** @type {Answer | Answer[] | null} */
-      const answer = await request(change.method, change.url, {
-        body: change.body,
-        idempotencyKey: this.#keys.of(change),
-      });
+      const answer = await this.#send(this.#definition.change(values), Boolean(values.reduceProtection));
       this.#onDone(values, [answer ?? {}].flat());
     } catch (error) {
       this.#error = ApiError.of(error);
@@ -152,6 +150,29 @@ class Form {
     }
     this.#isPending = false;
     this.#render();
+  }
+
+  /**
+   * A confirmation counts only for the change whose reductions the user has seen.
+   *
+   * @param {Change} wanted
+   * @param {boolean} mayReduce
+   * @returns {Promise<Answer | Answer[] | null>}
+   */
+  async #send(wanted, mayReduce) {
+    const text = JSON.stringify(wanted);
+    const query = `${wanted.url.includes("?") ? "&" : "?"}reduceProtection=true`;
+    const change = mayReduce && text === this.#reducing ? { ...wanted, url: wanted.url + query } : wanted;
+    try {
+      return await request(change.method, change.url, { body: change.body, idempotencyKey: this.#keys.of(change) });
+    } catch (thrown) {
+      const error = ApiError.of(thrown);
+      if (error.code !== "reduces_protection") {
+        throw error;
+      }
+      this.#reducing = text;
+      throw new ApiError(error.code, error.message, "if that is intended, confirm it in the form");
+    }
   }
 
   /**

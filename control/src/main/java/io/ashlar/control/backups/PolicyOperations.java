@@ -5,8 +5,8 @@ import io.ashlar.backup.Backup;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.Lookup;
 import io.ashlar.control.core.Timestamps;
+import io.ashlar.control.core.VolumeListChange;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupRun;
@@ -21,7 +21,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.SortedSet;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,31 +53,53 @@ public record PolicyOperations(ControlAccess control) {
     public Schemas.BackupPolicy set(String name, Schemas.SetBackupPolicy request) {
         ControlState state = control.current();
         BackupPolicy former = state.backups().policies().get(name);
+        var volumes =
+                VolumeListChange.of(
+                        state,
+                        request.volumes(),
+                        request.addVolumes(),
+                        request.removeVolumes(),
+                        former == null ? Set.of() : former.lostVolumes(state).keySet());
         boolean hasVolumes =
-                request.volumes() != null || request.labels() != null || request.project() != null;
+                volumes.namesVolumes() || request.labels() != null || request.project() != null;
         if (former == null && (request.repository() == null || !hasVolumes)) {
             throw ControlException.invalid(
                     "a new policy needs a repository and volumes",
                     "give both; labels or a project can select the volumes");
         }
-        TreeSet<VolumeId> volumes = new TreeSet<>();
-        if (request.volumes() != null) {
-            request.volumes()
-                    .forEach(volume ->
-                            volumes.add(Lookup.volume(state, String.valueOf(volume)).id()));
-        } else if (former != null) {
-            volumes.addAll(former.volumes());
-        }
         BackupPolicy.Settings settings =
                 changed(former == null ? DEFAULTS : former.settings(), request);
-        control.submit(
-                new BackupCommand.SetBackupPolicy(
-                        name, volumes, settings, control.env().newId(), control.env().millis()));
+        checkNotSelected(state, volumes.removed(), settings.selection());
+        UUID series = control.env().newId();
+        long now = control.env().millis();
+        if (volumes.replaces()) {
+            control.submit(
+                    new BackupCommand.SetBackupPolicy(
+                            name, volumes.added(), settings, series, now));
+        } else if (volumes.namesVolumes() || state.versions().active() >= 6) {
+            control.submit(
+                    new BackupCommand.AmendBackupPolicy(
+                            name, volumes.added(), volumes.removed(), settings, series, now));
+        } else {
+            SortedSet<VolumeId> same = former == null ? volumes.added() : former.volumes();
+            control.submit(new BackupCommand.SetBackupPolicy(name, same, settings, series, now));
+        }
         if (Boolean.TRUE.equals(request.forgetLost())) {
             PolicyStatuses.update(
                     control, name, next -> PolicyStatuses.changeLost(next, Set::clear));
         }
         return show(name);
+    }
+
+    private static void checkNotSelected(
+            ControlState state, Set<String> removed, BackupSelection selection) {
+        for (String name : removed) {
+            if (state.volumeNamed(name).filter(selection::selects).isPresent()) {
+                throw ControlException.invalid(
+                        "the policy selects volume " + name + " by its labels or project",
+                        "change the volume's labels, or the policy's --label and --project");
+            }
+        }
     }
 
     private static BackupPolicy.Settings changed(
@@ -113,6 +136,7 @@ public record PolicyOperations(ControlAccess control) {
     }
 
     public void delete(String name) {
+        control.current(); // a stale view would not show what the deletion ends
         control.submit(new BackupCommand.DeleteBackupPolicy(name));
     }
 
@@ -124,7 +148,9 @@ public record PolicyOperations(ControlAccess control) {
                     "all volumes of policy "
                             + name
                             + " are deleted, or still being imported or restored",
-                    "wait for them, or name others with 'ashlar backup policy set'");
+                    "wait for them, or add others with 'ashlar backup policy set "
+                            + name
+                            + " --add VOLUME'");
         }
         return request(name, next -> next.isRequested(true));
     }

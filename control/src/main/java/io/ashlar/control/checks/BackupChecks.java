@@ -124,9 +124,9 @@ public record BackupChecks(ClusterSurvey survey, Raised raised) {
                                 : " does not back up " + String.join(" and ", parts)),
                 lost.containsKey(BackupPolicy.Loss.OVER_LIMIT)
                         ? "divide its volumes among several policies"
-                        : "name or select its volumes again with 'ashlar backup policy set "
+                        : "add a volume with 'ashlar backup policy set "
                                 + policy.name()
-                                + "', or delete the policy");
+                                + " --add VOLUME', forget one with --remove, or delete the policy");
     }
 
     private static String why(BackupPolicy.Loss loss) {

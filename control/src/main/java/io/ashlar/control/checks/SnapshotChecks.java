@@ -64,14 +64,15 @@ record SnapshotChecks(ClusterSurvey survey, Raised raised) {
     }
 
     private void checkMembers(ControlState state, SnapshotSchedule schedule) {
-        String set = "'ashlar snapshot schedule set " + schedule.name() + "'";
+        String set = "'ashlar snapshot schedule set " + schedule.name();
         if (schedule.members(state).isEmpty()) {
             raised.add(
                     HealthCode.SCHEDULE_EMPTY,
                     "schedule/" + schedule.name(),
                     "schedule %s has no volume, because its volumes were deleted"
                             .formatted(schedule.name()),
-                    "restore them, name others with %s, or delete the schedule".formatted(set));
+                    "restore them, add others with %s --add VOLUME', or delete the schedule"
+                            .formatted(set));
         }
         for (String name : schedule.vacatedNames(state)) {
             state.volumeNamed(name)
@@ -84,7 +85,8 @@ record SnapshotChecks(ClusterSurvey survey, Raised raised) {
                                     Subjects.volume(name),
                                     "schedule %s skips volume %s, which has taken the name of one of its volumes"
                                             .formatted(schedule.name(), name),
-                                    "set the schedule's volume list again with " + set));
+                                    "add it with %s --add %s', or leave it out with --remove"
+                                            .formatted(set, name)));
         }
     }
 

@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.FailoverMode;
 import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.state.ControlState;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 
 /** Settings of the whole cluster. */
@@ -53,6 +54,8 @@ public record SettingsOperations(ControlAccess control) {
         if (problem != null) {
             throw ControlException.invalid(problem);
         }
+        var change = new JobCommand.ChangeSettings(present, wanted);
+        control.checkProtection(List.of(change));
         FailoverMode failover =
                 request.failover() == null
                         ? state.administration().failover()
@@ -77,7 +80,7 @@ public record SettingsOperations(ControlAccess control) {
             control.submit(new ClusterCommand.NameCluster(Objects.requireNonNull(name)));
         }
         if (!(setsVoters || setsSite || setsFailover || setsName) || !wanted.equals(present)) {
-            control.submit(new JobCommand.ChangeSettings(present, wanted));
+            control.submit(change);
         }
         return view(control.newest());
     }

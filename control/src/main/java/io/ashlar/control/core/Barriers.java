@@ -23,6 +23,7 @@ public record Barriers(ControlAccess control, VolumeSnapshots snapshots) {
             control.submit(command.apply(accessEpochs));
             return control.newest();
         }
+        control.checkProtection(List.of(command.apply(accessEpochs)));
         control.checkLimits(command.apply(accessEpochs));
         List<VolumeId> ids = of.stream().map(VolumeRecord::id).toList();
         return after(

@@ -8,6 +8,7 @@ import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.state.ControlState;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,7 @@ public final class ChangeRequest {
     private final AdminRequest request;
     private final Caller caller;
     private final boolean isDryRun;
+    private final boolean mayReduceProtection;
     private final LongSupplier nanos;
     private final long begunNanos;
     private final Map<String, String> namesById = new TreeMap<>();
@@ -46,12 +48,18 @@ public final class ChangeRequest {
 
     /**
      * @param request describes it for the audit log
+     * @param mayReduceProtection whether the caller has confirmed its {@link Reductions}
      */
     public ChangeRequest(
-            AdminRequest request, Caller caller, boolean isDryRun, LongSupplier nanos) {
+            AdminRequest request,
+            Caller caller,
+            boolean isDryRun,
+            boolean mayReduceProtection,
+            LongSupplier nanos) {
         this.request = request;
         this.caller = caller;
         this.isDryRun = isDryRun;
+        this.mayReduceProtection = mayReduceProtection;
         this.nanos = nanos;
         this.begunNanos = nanos.getAsLong();
     }
@@ -85,18 +93,27 @@ public final class ChangeRequest {
 
     /** Applies a command to the dry run's private state. */
     Outcome applyDryRun(ControlState real, Command command) {
-        ControlState before = visibleState(real);
-        var result = ControlStateMachine.apply(before, before.index() + 1, command);
-        if (ControlAccess.isDelayed(result.outcome())) { // shows what will happen after the delay
-            LockBook locks = before.locks();
-            result =
-                    ControlStateMachine.apply(
-                            before.withLocks(locks.withSettings(locks.settings().withoutDelay())),
-                            before.index() + 1,
-                            command);
-        }
+        Result result = applyWithoutDelay(visibleState(real), command);
         dryRunState = result.state();
         return result.outcome();
+    }
+
+    /** What a command does, now or after the cluster lock's delay. */
+    static Result applyWithoutDelay(ControlState before, Command command) {
+        Result result = ControlStateMachine.apply(before, before.index() + 1, command);
+        if (!ControlAccess.isDelayed(result.outcome())) {
+            return result;
+        }
+        LockBook locks = before.locks();
+        return ControlStateMachine.apply(
+                before.withLocks(locks.withSettings(locks.settings().withoutDelay())),
+                before.index() + 1,
+                command);
+    }
+
+    /** Whether there is a current request, and it may not reduce protection. */
+    static boolean mustKeepProtection() {
+        return current().filter(change -> !change.mayReduceProtection).isPresent();
     }
 
     /** Adds a name to the current change's audit entry, if its path has an id instead. */

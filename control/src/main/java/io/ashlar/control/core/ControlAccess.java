@@ -9,8 +9,10 @@ import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.metadata.state.ControlState;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -112,6 +114,7 @@ public final class ControlAccess {
     public Outcome.Applied submit(Command command) {
         Optional<ChangeRequest> change = ChangeRequest.current();
         change.ifPresent(request -> request.authorize(client.state(), command));
+        checkProtection(List.of(command));
         if (change.isPresent() && change.get().isDryRun()) {
             checkLimits(command);
             return applied(change.get().applyDryRun(client.state(), conditions().apply(command)));
@@ -136,6 +139,22 @@ public final class ControlAccess {
                         .outcome();
         if (!isDelayed(outcome)) {
             applied(outcome);
+        }
+        checkProtection(List.of(command));
+    }
+
+    /**
+     * Refuses commands that would reduce protection, unless the current request confirms that.
+     * {@link #submit} calls it; a request with several commands calls it before the first.
+     */
+    public void checkProtection(List<? extends Command> commands) {
+        if (ChangeRequest.mustKeepProtection()) {
+            ControlState before = unfiltered();
+            ControlState after = before;
+            for (Command command : commands) {
+                after = ChangeRequest.applyWithoutDelay(after, conditions().apply(command)).state();
+            }
+            Reductions.refuse(new StateChange(before, after));
         }
     }
 

@@ -71,9 +71,19 @@ public record MirrorCommands(ControlAccess control, Barriers barriers, VolumeOpe
 
     /** Throws what {@link #submit} would, for a change that needs no barrier. */
     public void check(Mirror mirror, MirrorChange change) {
-        control.check(
-                new MirrorCommand.ChangeMirror(
-                        mirror.id(), 0, Collections.emptySortedMap(), change));
+        check(mirror, List.of(change));
+    }
+
+    /** The same for the changes of one request. */
+    void check(Mirror mirror, List<MirrorChange> changes) {
+        var commands =
+                changes.stream()
+                        .map(change ->
+                                new MirrorCommand.ChangeMirror(
+                                        mirror.id(), 0, Collections.emptySortedMap(), change))
+                        .toList();
+        control.checkProtection(commands);
+        commands.forEach(control::check);
     }
 
     /** The command that creates the copy of a peer's volume. */

@@ -133,7 +133,7 @@ record MirrorDefinitions(ControlAccess control, MirrorServices services) {
         if (!volumes.keySet().equals(mirror.volumes().keySet())) {
             changes.add(new MirrorChange.SetVolumes(volumes));
         }
-        changes.forEach(change -> services.commands().check(mirror, change));
+        services.commands().check(mirror, changes);
         SortedMap<VolumeId, UUID> added = new TreeMap<>(volumes);
         added.keySet().removeAll(mirror.volumes().keySet());
         if (!added.isEmpty()) {

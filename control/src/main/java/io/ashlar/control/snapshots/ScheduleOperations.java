@@ -1,19 +1,18 @@
 package io.ashlar.control.snapshots;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.Lookup;
+import io.ashlar.control.core.VolumeListChange;
+import io.ashlar.metadata.locks.rules.LockingSchedules;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.volumes.SnapshotRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeSet;
+import java.util.Set;
 
 /** Requests about snapshot schedules. */
 public record ScheduleOperations(ControlAccess control) {
@@ -25,11 +24,6 @@ public record ScheduleOperations(ControlAccess control) {
 
     private Schemas.Schedule view(ControlState state, SnapshotSchedule schedule) {
         long next = schedule.due(control.env().millis()) + schedule.everySeconds() * 1000;
-        List<VolumeRecord> volumes =
-                schedule.volumes().stream()
-                        .map(state.volumes()::get)
-                        .filter(Objects::nonNull)
-                        .toList();
         return new Schemas.Schedule(
                 schedule.name(),
                 schedule.members(state).stream().map(VolumeRecord::name).toList(),
@@ -38,51 +32,54 @@ public record ScheduleOperations(ControlAccess control) {
                 schedule.keep(),
                 Instant.ofEpochMilli(schedule.doneMillis()).toString(),
                 Instant.ofEpochMilli(next).toString(),
-                surplus(state, schedule, volumes),
+                LockingSchedules.prunable(state, schedule),
                 schedule.lockSeconds() == 0 ? null : schedule.lockSeconds());
     }
 
-    private static int surplus(
-            ControlState state, SnapshotSchedule schedule, List<VolumeRecord> volumes) {
-        int count = 0;
-        for (VolumeRecord volume : volumes) {
-            for (SnapshotRecord snapshot : schedule.surplus(volume)) {
-                if (!snapshot.isProtected()
-                        && !state.locks().isLocked(volume.id(), snapshot.layer())) {
-                    count++;
-                }
-            }
-        }
-        return count;
-    }
-
-    /** Creates or replaces a schedule; its first snapshot is taken at the next due time. */
+    /** Creates or changes a schedule; its first snapshot is taken at the next due time. */
     public Schemas.Schedule set(String name, Schemas.SetSchedule wanted) {
-        List<String> volumes = wanted.volumes();
-        Long every = wanted.everySeconds();
-        Integer keep = wanted.keep();
-        if (volumes == null || every == null || keep == null) {
-            throw ControlException.invalid(
-                    "'volumes', 'everySeconds' or 'keep' is missing", "give all three");
-        }
         ControlState state = control.current();
-        TreeSet<VolumeId> ids = new TreeSet<>();
-        volumes.forEach(volume -> ids.add(Lookup.volume(state, volume).id()));
-        long at = wanted.atSeconds() == null ? 0 : wanted.atSeconds();
-        SnapshotSchedule schedule = new SnapshotSchedule(name, ids, every, at, keep, 0);
         SnapshotSchedule former = state.schedules().get(name);
+        var volumes =
+                VolumeListChange.of(
+                        state,
+                        wanted.volumes(),
+                        wanted.addVolumes(),
+                        wanted.removeVolumes(),
+                        former == null ? Set.of() : former.vacatedNames(state));
+        Long every = wanted.everySeconds();
+        Long at = wanted.atSeconds();
+        Integer keep = wanted.keep();
+        if (former != null && !volumes.replaces()) {
+            every = Objects.requireNonNullElse(every, former.everySeconds());
+            at = Objects.requireNonNullElse(at, every > 0 ? former.atSeconds() % every : 0);
+            keep = Objects.requireNonNullElse(keep, former.keep());
+        }
+        if (every == null || keep == null || (former == null && !volumes.namesVolumes())) {
+            throw ControlException.invalid(
+                    "'volumes', 'everySeconds' or 'keep' is missing",
+                    "give the volumes, --every and --keep, or change an existing schedule's volumes with --add and --remove");
+        }
+        long offset = Objects.requireNonNullElse(at, 0L);
+        long lockSeconds =
+                Objects.requireNonNullElse(
+                        wanted.lockSeconds(), former == null ? 0L : former.lockSeconds());
+        var schedule =
+                new SnapshotSchedule(name, volumes.added(), every, offset, keep, 0, lockSeconds);
         // Repeating a request must not skip a snapshot that is due, and no change must postpone a
         // locked one.
         boolean keepsTimes =
                 former != null
                         && (former.lockSeconds() > 0
-                                || (former.everySeconds() == every && former.atSeconds() == at));
-        long done = every > 0 && !keepsTimes ? schedule.due(control.env().millis()) : 0;
-        long lockSeconds =
-                Objects.requireNonNullElse(
-                        wanted.lockSeconds(), former == null ? 0L : former.lockSeconds());
-        var changed = new SnapshotSchedule(name, ids, every, at, keep, done, lockSeconds);
-        control.submit(new SnapshotCommand.SetSchedule(changed));
+                                || (former.everySeconds() == every
+                                        && former.atSeconds() == offset));
+        if (every > 0 && !keepsTimes) {
+            schedule = schedule.withDoneMillis(schedule.due(control.env().millis()));
+        }
+        control.submit(
+                volumes.replaces()
+                        ? new SnapshotCommand.SetSchedule(schedule)
+                        : SnapshotCommand.AmendSchedule.of(schedule, volumes.removed()));
         ControlState made = control.newest();
         String problem = "schedule '" + name + "' was deleted meanwhile";
         return view(
@@ -90,6 +87,7 @@ public record ScheduleOperations(ControlAccess control) {
     }
 
     public void delete(String name) {
+        control.current(); // a stale view would not show what the deletion ends
         control.submit(new SnapshotCommand.DeleteSchedule(name));
     }
 }

@@ -279,14 +279,22 @@ public record CarryOver(ControlAccess control) {
                 .forEach(each ->
                         note.accept(
                                 "gets no snapshots from schedule " + shown(each),
-                                "add it with 'ashlar snapshot schedule set " + shown(each) + "'"));
+                                "add it with 'ashlar snapshot schedule set "
+                                        + shown(each)
+                                        + " --add "
+                                        + name
+                                        + "'"));
         List<String> policies =
                 former.policies.stream().filter(each -> !now.policies.contains(each)).toList();
         if (ProjectContext.project().isEmpty()) {
             policies.forEach(each ->
                     note.accept(
                             "is not backed up by policy " + each,
-                            "add it with 'ashlar backup policy set " + each + "'"));
+                            "add it with 'ashlar backup policy set "
+                                    + each
+                                    + " --add "
+                                    + name
+                                    + "'"));
         } else if (!policies.isEmpty()) {
             note.accept("is left out of a backup policy", "ask an administrator to add it");
         }

@@ -35,6 +35,7 @@ public final class AdminApi {
     private static final Logger LOG = LoggerFactory.getLogger(AdminApi.class);
 
     private static final String DRY_RUN = "dryRun";
+    static final String REDUCE_PROTECTION = "reduceProtection";
 
     public static final Schemas.Failure INTERNAL_FAILURE =
             new Schemas.Failure(
@@ -223,6 +224,7 @@ public final class AdminApi {
             Set<String> known = new HashSet<>(route.query());
             if (!route.isDirect()) {
                 known.add(DRY_RUN); // a handler without a dry run rejects it
+                known.add(REDUCE_PROTECTION);
             }
             request.checkQuery(known);
         }

@@ -40,6 +40,7 @@ record ChangeRequests(NodeId self, WallClock wallClock, Clock clock) {
                         ChangeRequest.printable(caller.token(), Limits.NAME_MAX)),
                 caller,
                 request.flag("dryRun"),
+                request.flag(AdminApi.REDUCE_PROTECTION),
                 clock::nanos);
     }
 

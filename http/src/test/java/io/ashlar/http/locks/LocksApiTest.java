@@ -174,14 +174,18 @@ class LocksApiTest extends ProjectFixture {
         ok(admin, "PUT", "/v1/schedules/hourly", SCHEDULE.formatted(24));
         ok(admin, "PATCH", "/v1/locks", "{'delaySeconds':120}");
         ok(admin, "PUT", "/v1/schedules/hourly", SCHEDULE.formatted(48));
-        ok(admin, "PUT", "/v1/schedules/hourly?dryRun=true", SCHEDULE.formatted(1));
+        ok(
+                admin,
+                "PUT",
+                "/v1/schedules/hourly?dryRun=true&reduceProtection=true",
+                SCHEDULE.formatted(1));
         assertThat(ok(admin, "GET", "/v1/locks", "").path("changes")).isEmpty();
         for (int i = 0; i < 3; i++) {
             assertRefused(
                     call(
                             admin,
                             "PUT",
-                            "/v1/schedules/hourly",
+                            "/v1/schedules/hourly?reduceProtection=true",
                             SCHEDULE.formatted(1),
                             "Idempotency-Key",
                             "k"),
@@ -278,7 +282,11 @@ class LocksApiTest extends ProjectFixture {
         ok(tenant, "PUT", "/v1/schedules/hourly", SCHEDULE.formatted(24));
         ok(admin, "PATCH", "/v1/locks", "{'delaySeconds':60}");
         assertRefused(
-                call(tenant, "PUT", "/v1/schedules/hourly", SCHEDULE.formatted(2)),
+                call(
+                        tenant,
+                        "PUT",
+                        "/v1/schedules/hourly?reduceProtection=true",
+                        SCHEDULE.formatted(2)),
                 409,
                 "\"delayed\"");
         passMinutes(2);

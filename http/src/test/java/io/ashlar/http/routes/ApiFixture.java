@@ -578,7 +578,12 @@ public class ApiFixture {
         }
     }
 
+    /** The path may have a query. */
     public ApiResponse send(String method, String path, String body) {
+        String[] parts = path.split("\\?", 2);
+        if (parts.length > 1) {
+            return query(method, parts[0], parts[1], body);
+        }
         return api.handle(
                 new ApiRequest(method, path, Map.of(), body.getBytes(StandardCharsets.UTF_8)));
     }
@@ -634,12 +639,12 @@ public class ApiFixture {
     }
 
     public ApiResponse query(String method, String path, String query, String body) {
-        String[] pair = query.split("=", 2);
+        Map<String, String> parameters = new HashMap<>();
+        for (String parameter : query.split("&", -1)) {
+            String[] pair = parameter.split("=", 2);
+            parameters.put(pair[0], pair[1]);
+        }
         return api.handle(
-                new ApiRequest(
-                        method,
-                        path,
-                        Map.of(pair[0], pair[1]),
-                        body.getBytes(StandardCharsets.UTF_8)));
+                new ApiRequest(method, path, parameters, body.getBytes(StandardCharsets.UTF_8)));
     }
 }

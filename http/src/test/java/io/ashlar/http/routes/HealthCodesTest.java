@@ -14,6 +14,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.ChapSecrets;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.crypt.Secret;
+import io.ashlar.common.preflight.Finding;
 import io.ashlar.common.version.Build;
 import io.ashlar.control.StorageFeatures;
 import io.ashlar.control.checks.BackupChecks;
@@ -247,6 +248,23 @@ class HealthCodesTest extends ApiFixture {
                 change("DELETE", "/v1/pools/default", "");
                 yield stop(2, "pool/both");
             }
+            case IN_SYNC_MIN_LOW -> {
+                String settings = "/v1/pools/default/settings";
+                change("PUT", settings + "?reduceProtection=true", "{'inSyncMin': 1}");
+                yield new Problem(
+                        "pool/default", () -> change("PUT", settings, "{'inSyncMin': 2}"));
+            }
+            case WRITES_NOT_DURABLE -> {
+                var inMemory =
+                        Finding.critical(
+                                Finding.Code.FILE_SYSTEM_VOLATILE, "/disk", "it is tmpfs", "", "");
+                var shared =
+                        Finding.critical(Finding.Code.DISK_SHARED, "/disk", "it is shared", "", "");
+                yield local(
+                        "node/1",
+                        () -> LOCAL.durability(List.of(inMemory, shared)),
+                        () -> LOCAL.durability(List.of(shared)));
+            }
             case LAYOUT_UNSAFE -> {
                 addWitnessAndSites();
                 yield new Problem(
@@ -254,7 +272,7 @@ class HealthCodesTest extends ApiFixture {
                         () ->
                                 change(
                                         "PUT",
-                                        "/v1/pools/default/settings",
+                                        "/v1/pools/default/settings?reduceProtection=true",
                                         "{'sites': ['east'], 'replicas': 2}"));
             }
             case FRAGMENTS_DEGRADED -> {

@@ -10,10 +10,12 @@ import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.volumes.SnapshotRecord;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +35,44 @@ class ProjectsApiTest extends ProjectFixture {
                 .valueStream()
                 .map(each -> each.path("name").asString())
                 .toList();
+    }
+
+    @Test
+    void aProjectAmendsOnlyItsOwnSchedulesAndIsToldOnlyItsOwnNames(@TempDir Path repository)
+            throws Exception {
+        String token = project("acme", "{}");
+        volume(token, "a");
+        volume(token, "b");
+        String create = "{'addVolumes':['%s'],'everySeconds':3600,'keep':2}";
+        ok(token, "PUT", "/v1/schedules/own", create.formatted("a"));
+        String swap = "{'addVolumes':['b'],'removeVolumes':['a']}";
+        assertRefused(
+                call(token, "PUT", "/v1/schedules/own", swap),
+                409,
+                "snapshots of a by schedule own\"");
+        assertThat(
+                        ok(token, "PUT", "/v1/schedules/own?reduceProtection=true", swap)
+                                .path("volumes"))
+                .hasToString("[\"b\"]");
+
+        ok(ROOT, "PUT", "/v1/schedules/acme:admin", create.formatted("acme:a"));
+        assertRefused(
+                call(token, "PUT", "/v1/schedules/admin?reduceProtection=true", swap),
+                403,
+                "an administrator has set");
+
+        String key = "ashlar-backup-key-1:" + "ab".repeat(32);
+        ok(
+                ROOT,
+                "PUT",
+                "/v1/backup-repositories/nas",
+                "{'url':'%s','keySecret':'%s'}".formatted(repository, key));
+        ok(ROOT, "PUT", "/v1/backup-policies/hidden", "{'repository':'nas','labels':['tier']}");
+        ok(token, "PATCH", "/v1/volumes/a/labels", "{'labels':{'tier':'1'}}");
+        assertRefused(
+                call(token, "PATCH", "/v1/volumes/a/labels", "{'labels':{'tier':null}}"),
+                409,
+                "stop the backups of a by a backup policy");
     }
 
     /** The project has 1 MiB in one volume with two snapshots, the older of 2 MiB, and one host. */

@@ -31,13 +31,18 @@ class SnapshotsApiTest extends ApiFixture {
             send("POST", "/v1/snapshots", snapshot.formatted(hour));
         }
         ApiResponse fewer =
-                query("PUT", "/v1/schedules/hourly", "dryRun=true", hourly.replace("24", "1"));
+                query(
+                        "PUT",
+                        "/v1/schedules/hourly",
+                        "dryRun=true&reduceProtection=true",
+                        hourly.replace("24", "1"));
         assertThat(Json.MAPPER.readValue(fewer.body(), Schemas.Schedule.class).surplus())
                 .isEqualTo(2);
         failure(send("PUT", "/v1/schedules/x", "{\"volumes\": [\"db\"]}"), 400);
         failure(send("PUT", "/v1/schedules/x", hourly.replace("3600", "0")), 400);
         failure(send("PUT", "/v1/schedules/x", hourly.replace("db", "no")), 404);
-        assertThat(send("DELETE", "/v1/schedules/hourly", "").status()).isEqualTo(204);
+        assertThat(send("DELETE", "/v1/schedules/hourly?reduceProtection=true", "").status())
+                .isEqualTo(204);
         failure(send("DELETE", "/v1/schedules/hourly", ""), 404);
     }
 
@@ -62,7 +67,10 @@ class SnapshotsApiTest extends ApiFixture {
         String path = "/v1/volumes/db/snapshots/monday";
         assertThat(send("PATCH", path, "{\"isProtected\": true}").status()).isEqualTo(200);
         assertThat(failure(send("DELETE", path, ""), 409).message()).contains("is protected");
-        assertThat(send("PATCH", path, "{\"isProtected\": false}").status()).isEqualTo(200);
+        assertThat(
+                        send("PATCH", path + "?reduceProtection=true", "{\"isProtected\": false}")
+                                .status())
+                .isEqualTo(200);
 
         ApiResponse clone = send("POST", path + "/clone", "{\"name\": \"test\", \"lun\": 9}");
         assertThat(clone.status()).isEqualTo(201);

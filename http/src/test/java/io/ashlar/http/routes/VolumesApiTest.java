@@ -308,7 +308,7 @@ class VolumesApiTest extends ApiFixture {
         create("{\"name\": \"a\", \"size\": \"1GiB\"}");
         assertThat(query("DELETE", "/v1/volumes/a", "now=true", "").status()).isEqualTo(204);
         create("{\"name\": \"a\", \"size\": \"1GiB\"}");
-        send("PATCH", "/v1/settings", "{\"trashSeconds\": 0}");
+        send("PATCH", "/v1/settings?reduceProtection=true", "{\"trashSeconds\": 0}");
         send("DELETE", "/v1/volumes/a", "");
         assertThat(metadata.state().volumes()).isEmpty();
         failure(send("PATCH", "/v1/settings", "{\"trashSeconds\": -1}"), 400);

@@ -45,6 +45,21 @@ public sealed interface BackupCommand extends Command {
         }
     }
 
+    /**
+     * Like {@link SetBackupPolicy}, but keeps the policy's other volumes, so that concurrent
+     * requests do not undo each other.
+     *
+     * @param removed names, also of volumes that are in the trash or no longer exist
+     */
+    record AmendBackupPolicy(
+            String name,
+            SortedSet<VolumeId> added,
+            SortedSet<String> removed,
+            BackupPolicy.Settings settings,
+            UUID series,
+            long millis)
+            implements BackupCommand, Version6 {}
+
     /** Deletes a policy. Its backups stay. */
     record DeleteBackupPolicy(String name) implements BackupCommand, Version2 {}
 

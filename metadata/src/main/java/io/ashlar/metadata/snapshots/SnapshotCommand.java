@@ -172,6 +172,45 @@ public sealed interface SnapshotCommand extends Command {
         }
     }
 
+    /**
+     * Like {@link SetSchedule}, but keeps the schedule's other volumes, so that concurrent requests
+     * do not undo each other.
+     *
+     * @param removed names, also of volumes that are in the trash or no longer exist
+     */
+    record AmendSchedule(
+            String name,
+            SortedSet<VolumeId> added,
+            SortedSet<String> removed,
+            long everySeconds,
+            long atSeconds,
+            int keep,
+            long doneMillis,
+            long lockSeconds)
+            implements SnapshotCommand, Version6 {
+
+        /**
+         * @param schedule has the settings, and the volumes to add
+         */
+        public static AmendSchedule of(SnapshotSchedule schedule, SortedSet<String> removed) {
+            return new AmendSchedule(
+                    schedule.name(),
+                    schedule.volumes(),
+                    removed,
+                    schedule.everySeconds(),
+                    schedule.atSeconds(),
+                    schedule.keep(),
+                    schedule.doneMillis(),
+                    schedule.lockSeconds());
+        }
+
+        /** With only the volumes to add. */
+        public SnapshotSchedule schedule() {
+            return new SnapshotSchedule(
+                    name, added, everySeconds, atSeconds, keep, doneMillis, lockSeconds);
+        }
+    }
+
     /** Deletes a schedule; the snapshots that it took stay. */
     record DeleteSchedule(String name) implements SnapshotCommand {}
 

@@ -136,6 +136,14 @@ import java.util.UUID;
                     },
                     unused = {"policy.status", "policy.revision"}),
             @Fields(
+                    of = Proto.AmendBackupPolicy.class,
+                    renamed = {
+                        "name=policy.name",
+                        "added=policy.volumes",
+                        "settings=policy.settings"
+                    },
+                    unused = {"policy.status", "policy.revision"}),
+            @Fields(
                     of = Proto.BackupStatus.class,
                     renamed = {
                         "isOpen=is_verifying",

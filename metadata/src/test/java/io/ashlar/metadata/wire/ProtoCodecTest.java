@@ -249,6 +249,18 @@ class ProtoCodecTest {
                             new TreeMap<>(Map.of(Fixture.device(2, 0), 4L))),
                     new ClusterCommand.DiscardNode(new NodeId(2)));
 
+    private static final List<Command> AMENDMENT_SAMPLES =
+            List.of(
+                    SnapshotCommand.AmendSchedule.of(
+                            SnapshotHistory.LOCKING, new TreeSet<>(List.of("a", "b"))),
+                    new BackupCommand.AmendBackupPolicy(
+                            "nightly",
+                            new TreeSet<>(List.of(new VolumeId(1))),
+                            new TreeSet<>(List.of("a", "b")),
+                            BackupSamples.policy(new VolumeId(1)).settings(),
+                            new UUID(1, 2),
+                            1000));
+
     private static final List<Command> HISTORY_SAMPLES =
             List.of(
                     new ClusterCommand.ResumeGroup(
@@ -304,7 +316,8 @@ class ProtoCodecTest {
                                             LAYOUT_SAMPLES,
                                             LOCK_SAMPLES,
                                             INVENTORY_SAMPLES,
-                                            HISTORY_SAMPLES)
+                                            HISTORY_SAMPLES,
+                                            AMENDMENT_SAMPLES)
                                     .flatMap(List::stream))
                     .toList();
 

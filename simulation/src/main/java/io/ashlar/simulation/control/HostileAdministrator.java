@@ -689,7 +689,8 @@ final class HostileAdministrator {
                                             "",
                                             kind,
                                             "");
-                            return new ChangeRequest(audited, Caller.UNKNOWN, false, env::nanos)
+                            return new ChangeRequest(
+                                            audited, Caller.UNKNOWN, false, true, env::nanos)
                                     .run(() -> {
                                         request.accept(api);
                                         return kind;

@@ -106,6 +106,8 @@ final class Operator {
                                         null,
                                         null,
                                         null,
+                                        null,
+                                        null,
                                         null)));
         home.ensure(
                 scheduler,
@@ -115,7 +117,13 @@ final class Operator {
                         api.storage.schedules.set(
                                 NAME,
                                 new Schemas.SetSchedule(
-                                        WriteHistory.VOLUMES, PERIOD_SECONDS, null, KEPT, null)));
+                                        WriteHistory.VOLUMES,
+                                        PERIOD_SECONDS,
+                                        null,
+                                        KEPT,
+                                        null,
+                                        null,
+                                        null)));
         home.ensure(
                 scheduler,
                 "create the project",

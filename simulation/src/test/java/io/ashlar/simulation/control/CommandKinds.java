@@ -63,7 +63,7 @@ final class CommandKinds {
                     "it needs root, a recovery or an older format version",
                     "FinalizeUpgrade FinishRecovery ReleaseVolumes TakeLocked VoteRelease",
                     "it wraps a command that is issued, or is another form of one",
-                    "CloneVolume CreateForEveryHost CreateLabeled InProject KeepMappings MapToEveryHost MapVolume");
+                    "AmendBackupPolicy AmendSchedule CloneVolume CreateForEveryHost CreateLabeled InProject KeepMappings MapToEveryHost MapVolume");
 
     private CommandKinds() {}
 

@@ -100,7 +100,7 @@ final class EveryVerbIT {
         verbs.run("backup run", "daily", "--wait");
         verbs.run("backup verify", "daily", "--wait");
         assertThat(verbs.run("backup status", "daily").path("verified").isString()).isTrue();
-        verbs.run("backup policy delete", "daily");
+        verbs.run("backup policy delete", "daily", "--yes");
         assertThat(verbs.run("backup list", "nas")).hasSize(2);
         verbs.run("backup restore", "nas", "daily", "--as", "again", "--wait");
         verbs.run("backup prune", "nas");
@@ -188,7 +188,7 @@ final class EveryVerbIT {
         verbs.run("snapshot create", "two", "monday");
         assertThat(verbs.run("snapshot list", "two")).hasSize(1);
         verbs.run("snapshot protect", "two@monday");
-        verbs.run("snapshot unprotect", "two@monday");
+        verbs.run("snapshot unprotect", "two@monday", "--yes");
         verbs.run("snapshot label", "two@monday", "kind=weekly");
         verbs.run("snapshot rename", "two@monday", "good");
         verbs.run("volume clone", "two@good", "copy");
@@ -294,7 +294,6 @@ final class EveryVerbIT {
                 .orThrow();
         verbs.note("key create");
         keyFromCron(file.resolveSibling("cron"));
-        // At once: who is told that all is sealed anew removes the old key.
         assertThat(verbs.run("key rotate").path("hosts").asInt()).isEqualTo(1);
         assertThat(verbs.run("key list").path(1).path("nodes")).hasSize(DevCluster.NODES);
     }
@@ -367,7 +366,7 @@ final class EveryVerbIT {
                 .doesNotContain("correct-horse-1");
         assertThat(verbs.run("events").isArray()).isTrue();
         verbs.run("cluster show");
-        verbs.run("cluster set", "--trash", "1d");
+        verbs.run("cluster set", "--trash", "1d", "--yes");
         verbs.run("snapshot schedule set", "often", "once", "--every", "1min", "--keep", "1");
         verbs.run("scrub start", "once");
         verbs.run("scrub status");

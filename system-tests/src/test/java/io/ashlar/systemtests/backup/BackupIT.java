@@ -62,7 +62,12 @@ final class BackupIT {
     void deletePolicies(DevCluster cluster) throws Exception {
         for (JsonNode policy : cluster.api(1).get("/v1/backup-policies")) {
             cluster.api(1)
-                    .change("DELETE", "/v1/backup-policies/" + policy.path("name").asString(), "");
+                    .change(
+                            "DELETE",
+                            "/v1/backup-policies/"
+                                    + policy.path("name").asString()
+                                    + "?reduceProtection=true",
+                            "");
         }
         Waiting.until(
                 "the policies' snapshots are deleted",
@@ -352,7 +357,7 @@ final class BackupIT {
         shell.awaitCondition("VOLUME_NOT_BACKED_UP", false);
 
         shell.run("mkdir nas && ashlar backup repository add emptied $PWD/nas --key-file key");
-        shell.run("ashlar backup policy set freed --repository emptied --wait");
+        shell.run("ashlar backup policy set freed --repository emptied --yes --wait");
         shell.run("ashlar backup delete freed " + series + " --series --force --yes");
         assertThat(cluster.api(1).get("/v1/backup-repositories/freed/series")).isEmpty();
 

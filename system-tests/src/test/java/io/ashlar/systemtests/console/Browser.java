@@ -184,6 +184,17 @@ public final class Browser implements AutoCloseable {
         submit(text("dialog [type=submit]"));
     }
 
+    /** Submits the open form, awaits the text that names what it drops, and confirms that. */
+    void confirmReduction(String reduction) throws InterruptedException {
+        click(text("dialog [type=submit]"));
+        awaitText("dialog", reduction);
+        assertThat(takeErrors())
+                .anyMatch(error -> error.contains("409"))
+                .allMatch(error -> error.contains("409") || error.contains("404"));
+        toggle("Reduce the protection");
+        complete();
+    }
+
     /** Submits the open form, and returns the secret that is then shown. */
     String submitForSecret(String button) throws InterruptedException {
         click(button);

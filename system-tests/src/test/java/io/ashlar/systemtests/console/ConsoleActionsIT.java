@@ -105,7 +105,7 @@ final class ConsoleActionsIT extends ConsoleFixture {
     @Test
     @Order(2)
     void warnsOfConnectedHostsAndRestoresFromTheTrash() throws Exception {
-        cluster.ashlar("cluster", "set", "--trash", "2d");
+        cluster.ashlar("cluster", "set", "--trash", "2d", "--yes");
         try (var _ = connect(7);
                 var _ = IscsiSession.login(session("iqn.2001-04.org.example:unrelated"))) {
             browser.openForm("Delete");
@@ -181,13 +181,15 @@ final class ConsoleActionsIT extends ConsoleFixture {
         assertThat(browser.value("At")).isEqualTo("02:30");
         browser.type("Keep", "7");
         browser.click("Save");
-        browser.awaitText("dialog", "This deletes up to 23 snapshots");
+        browser.awaitText("dialog", "keep the snapshots of schedule nightly for 7d instead of 30d");
         browser.screenshots("schedules");
-        browser.toggle("Allow a lower number");
+        assertThat(browser.takeErrors()).singleElement().asString().contains("409");
+        browser.toggle("Reduce the protection");
         browser.complete();
         browser.awaitText("tbody", "nightly db 1 d 7");
         assertThat(cluster.get("schedules").at("/0/atSeconds").asInt()).isEqualTo(9000);
-        browser.perform("Delete nightly");
+        browser.openForm("Delete nightly");
+        browser.confirmReduction("stop the snapshots of db by schedule nightly");
         browser.awaitText("main", "No schedules");
     }
 
@@ -229,7 +231,8 @@ final class ConsoleActionsIT extends ConsoleFixture {
         assertHolds(8, 1);
         browser.awaitText("main", "No restores in progress");
         browser.perform("Prune offsite");
-        browser.perform("Delete manual");
+        browser.openForm("Delete manual");
+        browser.confirmReduction("stop the backups of db");
         browser.perform("Delete offsite", "Type offsite to confirm", "offsite");
         browser.awaitText("main", "No repositories");
 
@@ -319,10 +322,7 @@ final class ConsoleActionsIT extends ConsoleFixture {
         browser.openForm("Edit bulk");
         browser.type("Replicas", "2");
         browser.choose("Compression", "lz4");
-        browser.click("Save");
-        browser.awaitText("dialog", "survive fewer failures");
-        browser.toggle("Allow less redundancy");
-        browser.complete();
+        browser.confirmReduction("reduce pool bulk from 3 replicas to 2");
         browser.perform("QoS bulk", "IOPS limit", "500");
         browser.awaitText("tbody", "lz4 500 IOPS");
         assertThat(cluster.get("pools/bulk").path("replicas").asInt()).isEqualTo(2);

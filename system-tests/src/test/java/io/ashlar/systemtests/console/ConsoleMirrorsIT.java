@@ -60,9 +60,13 @@ final class ConsoleMirrorsIT {
         browser.toggle("db");
         browser.complete("Name", "shop");
         browser.awaitText(".facts", "State Healthy Role Source");
-        browser.perform("Edit", "RPO", "1 h", "Throughput limit", "20 MiB/s");
+        browser.openForm("Edit");
+        browser.type("RPO", "1 h");
+        browser.type("Throughput limit", "20 MiB/s");
+        browser.confirmReduction("every 1h instead of every 1min");
         browser.awaitText(".facts", "RPO 1 h Throughput limit 20 MiB/s Snapshots Not mirrored");
-        browser.perform("Pause");
+        browser.openForm("Pause");
+        browser.confirmReduction("stop the copying of db by mirror shop");
         browser.awaitText(".facts", "State Paused");
         browser.perform("Resume");
         JsonNode point = north.get("mirrors/shop").path("recoveryPoint");
@@ -107,7 +111,9 @@ final class ConsoleMirrorsIT {
     private static void delete(Browser browser, ConsoleCluster cluster, String peer)
             throws Exception {
         browser.open(cluster.url("mirrors/shop"));
-        browser.perform("Delete", CONFIRMED);
+        browser.openForm("Delete");
+        browser.type(CONFIRMED[0], CONFIRMED[1]);
+        browser.confirmReduction("stop the copying of");
         browser.awaitText("main", "No mirrors");
         browser.perform("Delete " + peer);
         browser.awaitText("main", "No peers");

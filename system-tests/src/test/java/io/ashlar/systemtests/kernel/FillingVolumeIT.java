@@ -126,7 +126,7 @@ final class FillingVolumeIT {
                         "guests",
                         "--wait")
                 .orThrow();
-        cluster.ashlar(1, "backup", "policy", "delete", "guest").orThrow();
+        cluster.ashlar(1, "backup", "policy", "delete", "guest", "--yes").orThrow();
         long job =
                 beginPaused(
                         cluster,

@@ -174,7 +174,7 @@ final class MirrorIT {
     @Test
     @Order(2)
     void hostsWriteThroughAnOutageAndTheTransferResumes() throws Exception {
-        north.run("ashlar mirror set shop --rpo 60s; " + SYNC);
+        north.run("ashlar mirror set shop --rpo 60s --yes; " + SYNC);
         WRITES.start(north);
         Set<String> points = new HashSet<>();
         Waiting.until(
@@ -187,7 +187,7 @@ final class MirrorIT {
                     return points.size() == 3;
                 });
 
-        north.run("ashlar mirror pause shop; ashlar mirror set shop --rpo 10s --rate 2MiB");
+        north.run("ashlar mirror pause shop --yes; ashlar mirror set shop --rpo 10s --rate 2MiB");
         north.writeRandom("db", MIB, 32 * MIB);
         long before = LINK.carriedBytes.get();
         north.run("ashlar mirror resume shop");
@@ -351,7 +351,7 @@ final class MirrorIT {
         north.await("error", "on peer south, .*no free space.*");
         north.assertRefuses("ashlar mirror failover shop", "the peer reports a failure");
 
-        north.run("ashlar mirror peer remove south --force");
+        north.run("ashlar mirror peer remove south --force --yes");
         south.run("ashlar volume delete filler --now --yes");
         south.await("error", ".*the token was revoked.*");
         north.run("ashlar mirror peer invite south > invitation");
@@ -373,8 +373,8 @@ final class MirrorIT {
         assertThat(north.run("ashlar mirror sync www")).contains("5min", "MiB/s", "snapshots");
         assertThat(play(south, "1h")).contains("changed=0");
 
-        north.run("ashlar mirror delete www");
-        south.run("ashlar mirror delete www --force");
+        north.run("ashlar mirror delete www --yes");
+        south.run("ashlar mirror delete www --force --yes");
         assertThat(south.checksums("web")).isEqualTo(north.checksums("web"));
         assertThat(north.api().get("/v1/snapshots?volume=web")).isEmpty();
     }
@@ -430,7 +430,7 @@ final class MirrorIT {
         south.run("ashlar volume create ballast --size 1GiB");
         assertThat(south.io("ballast", "write 0 1G").output()).contains("No space");
         south.io("ballast", "write -z -u 0 24M").orThrow();
-        north.run("ashlar mirror pause shop");
+        north.run("ashlar mirror pause shop --yes");
         north.writeRandom("db", MIB, 63 * MIB);
         north.run("ashlar mirror resume shop");
         north.await("error", "on peer south, .*no free space.*");
@@ -447,7 +447,7 @@ final class MirrorIT {
             site.run(
                     "ashlar pool set default --compression lz4 --code 2+1 --cold-after 2s --force");
         }
-        north.run("ashlar mirror pause shop");
+        north.run("ashlar mirror pause shop --yes");
         north.writeRandom("db", MIB, 24 * MIB);
         north.io("logs", "write -P 7 4M 8M").orThrow();
         awaitEncoded(north, 32 * MIB);

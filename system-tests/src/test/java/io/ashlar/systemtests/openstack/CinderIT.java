@@ -500,7 +500,7 @@ final class CinderIT {
         String tuesday = "/volumes/renamed/snapshots/tuesday";
         ashlar.send("PATCH", tuesday, Map.of("isProtected", true));
         assertThat(cinder.tryDelete(snapshot)).isEqualTo("available");
-        ashlar.send("PATCH", tuesday, Map.of("isProtected", false));
+        ashlar.send("PATCH", tuesday + "?reduceProtection=true", Map.of("isProtected", false));
         Item clone = cinder.cloneOf(snapshot, 1);
         assertHolds(volume, Map.of(0L, 2));
         assertHolds(clone, Map.of(0L, 1));

@@ -68,7 +68,9 @@ final class WorstRequests {
         for (JsonNode reference : operation.path("parameters")) {
             JsonNode parameter = resolved(reference);
             String name = parameter.path("name").asString();
-            if (parameter.path("in").asString().equals("query")
+            if (name.equals("reduceProtection")) {
+                query.add(name + "=true");
+            } else if (parameter.path("in").asString().equals("query")
                     && !name.equals("dryRun")
                     && random.nextBoolean()) {
                 query.add(name + "=" + value(name, parameter.path("schema")));

@@ -42,7 +42,8 @@ class MirrorAttributesTest extends MirrorPair {
         rename(north, "logs", "gone");
         create("db");
         create("logs");
-        mirror("old", "db", "logs");
+        north.ok("PUT", SHOP + "?reduceProtection=true", "{'volumes': ['old', 'db', 'logs']}");
+        settle();
         for (String name : List.of("old", "db", "logs")) {
             assertThat(key(south, name)).isEqualTo(key(north, name));
         }

@@ -23,11 +23,31 @@ class MirrorProtectionTest extends MirrorPair {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     @Test
+    void whateverCopiesLessNeedsAConfirmation() {
+        mirror("db", "logs");
+        north.ok("PUT", SHOP, "{'snapshots': true}");
+        north.refuses(
+                "PUT",
+                SHOP,
+                "{'volumes': ['db'], 'rpoSeconds': 600, 'snapshots': false}",
+                "this would stop the copying of logs by mirror shop, and update the copies of mirror shop every 10min instead of every 1min, and stop the copying of snapshots by mirror shop");
+        String all = "this would stop the copying of db, logs by mirror shop";
+        north.refuses("DELETE", "mirror-peers/south?force=true", "", all);
+        for (MirrorSide side : List.of(north, south)) {
+            side.refuses("PUT", SHOP, "{'paused': true}", all);
+            side.refuses("DELETE", SHOP + "?force=true", "", all);
+        }
+        failOver(north);
+        assertThat(isVisible(north, "db")).isFalse();
+    }
+
+    @Test
     void theCopyOfAVolumeThatWasTakenOutLosesItsMappings() {
         mirror("db", "logs");
         south.ok("POST", "hosts", "{'name': 'iqn.2026-11.test:a'}");
         south.ok("PUT", "hosts/iqn.2026-11.test:a/volumes/logs", "{}");
-        mirror("db");
+        north.ok("PUT", SHOP + "?reduceProtection=true", "{'volumes': ['db']}");
+        settle();
         sync(north);
         assertThat(isVisible(south, "logs")).isFalse();
         assertThat(south.health("MIRROR_INCOMPLETE")).singleElement().asString().contains("logs");

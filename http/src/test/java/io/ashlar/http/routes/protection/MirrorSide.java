@@ -78,11 +78,7 @@ final class MirrorSide extends ApiFixture implements AutoCloseable {
     }
 
     private ApiResponse request(String method, String path, String body) {
-        String[] parts = ("/v1/" + path).split("\\?", 2);
-        String json = body.replace('\'', '"');
-        return parts.length == 1
-                ? send(method, parts[0], json)
-                : query(method, parts[0], parts[1], json);
+        return send(method, "/v1/" + path, body.replace('\'', '"'));
     }
 
     JsonNode ok(String method, String path, String body) {

@@ -94,7 +94,7 @@ class ProtectionApiTest extends MirrorPair {
         assertThat(backup("db")).isEqualTo("overdue with a time");
         change(next -> next.error("no space"));
         assertThat(backup("db")).isEqualTo("failed with a time");
-        north.ok("PUT", POLICY, "{'volumes': ['logs']}");
+        north.ok("PUT", POLICY + "?reduceProtection=true", "{'volumes': ['logs']}");
         assertThat(backup("db")).isEqualTo("excluded with a time");
         change(next -> next.damagedRuns(new TreeSet<>(Set.of(1L))));
         assertThat(backup("db")).isEqualTo("damaged with a time");

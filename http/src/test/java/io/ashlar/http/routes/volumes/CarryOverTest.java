@@ -225,10 +225,10 @@ class CarryOverTest extends ApiFixture {
         delete(way);
 
         assertThat(succeed("PUT", "volumes/other/name", "{'name': 'db'}").path("notes").toString())
-                .contains("schedule hourly", "policy nightly");
+                .contains("schedule set hourly --add db", "policy set nightly --add db");
         assertThat(raised(HealthCode.SCHEDULE_SKIPS_VOLUME)).containsExactly("volume/db");
 
-        succeed("PUT", "schedules/hourly", "{'volumes': ['db'], 'everySeconds': 3600, 'keep': 2}");
+        succeed("PUT", "schedules/hourly", "{'addVolumes': ['db']}");
         assertThat(raised(HealthCode.SCHEDULE_SKIPS_VOLUME)).isEmpty();
     }
 

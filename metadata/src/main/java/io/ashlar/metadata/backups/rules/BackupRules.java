@@ -23,7 +23,9 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Commands about backup repositories and policies. */
 public final class BackupRules {
@@ -34,6 +36,7 @@ public final class BackupRules {
             case BackupCommand.SetBackupRepository c -> setRepository(step, c);
             case BackupCommand.DeleteBackupRepository c -> deleteRepository(step, c);
             case BackupCommand.SetBackupPolicy c -> setPolicy(step, c);
+            case BackupCommand.AmendBackupPolicy c -> amendPolicy(step, c);
             case BackupCommand.DeleteBackupPolicy c -> deletePolicy(step, c);
             case BackupCommand.SetBackupStatus c -> setStatus(step, c);
             case BackupCommand.BeginBackup c -> begin(step, c);
@@ -143,6 +146,36 @@ public final class BackupRules {
         var policy =
                 new BackupPolicy(name, command.volumes(), command.settings(), status, step.index());
         return step.applied(step.state().withBackups(book.withPolicy(name, policy)));
+    }
+
+    /** The policy goes on reporting the lost volumes that the command does not name. */
+    private static Result amendPolicy(Step step, BackupCommand.AmendBackupPolicy command) {
+        SortedSet<String> named = new TreeSet<>(command.removed());
+        command.added()
+                .forEach(id -> named.add(step.volumeUnless(VolumeRecord::isDeleted, id).name()));
+        SortedSet<VolumeId> volumes = new TreeSet<>(command.added());
+        SortedSet<String> deletedNames = new TreeSet<>();
+        SortedSet<String> formerNames = new TreeSet<>();
+        BackupPolicy former = step.state().backups().policies().get(command.name());
+        if (former != null) {
+            former.volumes().stream()
+                    .filter(id -> !named.contains(step.state().volume(id).name()))
+                    .forEach(volumes::add);
+            deletedNames.addAll(former.settings().selection().deletedNames());
+            formerNames.addAll(former.settings().selection().formerNames());
+        }
+        deletedNames.removeAll(named);
+        formerNames.removeAll(named);
+        BackupPolicy.Settings settings = command.settings();
+        return setPolicy(
+                step,
+                new BackupCommand.SetBackupPolicy(
+                        command.name(),
+                        Collections.unmodifiableSortedSet(volumes),
+                        settings.withSelection(
+                                settings.selection().withNames(deletedNames, formerNames)),
+                        command.series(),
+                        command.millis()));
     }
 
     static Result deletePolicy(Step step, BackupCommand.DeleteBackupPolicy command) {

@@ -99,7 +99,24 @@ public final class LockingSchedules {
                                         schedule.withDoneMillis(command.dueMillis()))));
     }
 
-    private static long lockSeconds(ControlState state, SnapshotSchedule schedule) {
+    /**
+     * How many snapshots a schedule deletes at its next run, besides those that the run displaces.
+     */
+    public static int prunable(ControlState state, SnapshotSchedule schedule) {
+        int count = 0;
+        for (VolumeRecord volume : schedule.members(state)) {
+            for (SnapshotRecord snapshot : schedule.surplus(volume)) {
+                if (!snapshot.isProtected()
+                        && !state.locks().isLocked(volume.id(), snapshot.layer())) {
+                    count++;
+                }
+            }
+        }
+        return count;
+    }
+
+    /** For how long a schedule locks, within the cluster's maximum and its project's quota. */
+    public static long lockSeconds(ControlState state, SnapshotSchedule schedule) {
         Projects.Project project = state.projects().all().get(Projects.projectOf(schedule.name()));
         long seconds = Math.min(schedule.lockSeconds(), state.locks().settings().lockSecondsMax());
         return project == null ? seconds : Math.min(seconds, project.quotas().lockSeconds());

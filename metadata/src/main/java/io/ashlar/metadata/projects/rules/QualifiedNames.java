@@ -6,6 +6,7 @@ import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.volumes.VolumeCommand;
+import java.util.TreeSet;
 
 /** Rewrites the local names of volumes, host groups and schedules in a project's command. */
 final class QualifiedNames {
@@ -39,6 +40,10 @@ final class QualifiedNames {
                     new VolumeCommand.RestoreVolume(volume, of(name));
             case SnapshotCommand.SetSchedule(var schedule) ->
                     new SnapshotCommand.SetSchedule(schedule.withName(of(schedule.name())));
+            case SnapshotCommand.AmendSchedule c ->
+                    SnapshotCommand.AmendSchedule.of(
+                            c.schedule().withName(of(c.name())),
+                            new TreeSet<>(c.removed().stream().map(this::of).toList()));
             case SnapshotCommand.DeleteSchedule(var name) ->
                     new SnapshotCommand.DeleteSchedule(of(name));
             case SnapshotCommand.NoteSchedule(var name, long millis) ->

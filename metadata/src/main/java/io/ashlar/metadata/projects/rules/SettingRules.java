@@ -56,6 +56,8 @@ public final class SettingRules {
             case SnapshotCommand.SetSchedule(var schedule) ->
                     owners.withAdminSchedule(
                             schedule.name(), !Projects.projectOf(schedule.name()).isEmpty());
+            case SnapshotCommand.AmendSchedule c ->
+                    claimed(owners, new SnapshotCommand.SetSchedule(c.schedule()), change);
             case JobCommand.ChangeJob c when c.stamp().byOperator() ->
                     owners.withAdminJob(c.job(), true);
             case JobCommand.StartJob c when c.stamp().byOperator() ->
@@ -143,6 +145,7 @@ public final class SettingRules {
             case HostCommand.SetNqn c when !c.isIts() -> fenceProblem(state, c.host());
             case SnapshotCommand.SetSchedule(var schedule) ->
                     scheduleProblem(owners, schedule.name());
+            case SnapshotCommand.AmendSchedule c -> scheduleProblem(owners, c.name());
             case SnapshotCommand.DeleteSchedule(var name) -> scheduleProblem(owners, name);
             case JobCommand.ChangeJob c when owners.adminJobs().contains(c.job()) ->
                     "an administrator has started, paused or resumed job "

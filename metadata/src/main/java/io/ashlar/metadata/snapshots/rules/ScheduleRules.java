@@ -3,6 +3,7 @@ package io.ashlar.metadata.snapshots.rules;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
+import io.ashlar.metadata.model.SortedMaps;
 import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
@@ -10,6 +11,7 @@ import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -73,6 +75,35 @@ final class ScheduleRules {
                                 && state.volumeNamed(volume.name()).isEmpty())
                 .forEach(volume -> all.add(volume.id()));
         return Collections.unmodifiableSortedSet(all);
+    }
+
+    static Result amend(Step step, SnapshotCommand.AmendSchedule command) {
+        ControlState state = step.state();
+        SnapshotSchedule former = state.schedules().get(command.name());
+        if (former == null) {
+            return set(step, new SnapshotCommand.SetSchedule(command.schedule()));
+        }
+        SortedSet<String> named = new TreeSet<>(command.removed());
+        command.added().forEach(id -> named.add(step.liveVolume(id).name()));
+        SortedSet<VolumeId> live = new TreeSet<>(command.added());
+        former.members(state).stream()
+                .filter(volume -> !named.contains(volume.name()))
+                .forEach(volume -> live.add(volume.id()));
+        ControlState after =
+                set(step, new SnapshotCommand.SetSchedule(command.schedule().withVolumes(live)))
+                        .state();
+
+        // The schedule goes on reporting the lost volumes that the command does not name.
+        SnapshotSchedule made = Objects.requireNonNull(after.schedules().get(command.name()));
+        SortedSet<VolumeId> volumes = new TreeSet<>(made.volumes());
+        volumes.removeIf(id -> !live.contains(id) && named.contains(state.volume(id).name()));
+        SortedSet<String> formerNames = new TreeSet<>(former.formerNames());
+        formerNames.removeAll(named);
+        SnapshotSchedule amended =
+                made.withVolumes(Collections.unmodifiableSortedSet(volumes))
+                        .withFormerNames(formerNames);
+        return step.applied(
+                after.withSchedules(SortedMaps.with(after.schedules(), amended.name(), amended)));
     }
 
     static Result delete(Step step, SnapshotCommand.DeleteSchedule command) {

@@ -45,6 +45,7 @@ public final class SnapshotRules {
             case SnapshotCommand.LabelSnapshot c -> LabelRules.label(step, c);
             case SnapshotCommand.CreateLabeled c -> LabelRules.create(step, c);
             case SnapshotCommand.SetSchedule c -> ScheduleRules.set(step, c);
+            case SnapshotCommand.AmendSchedule c -> ScheduleRules.amend(step, c);
             case SnapshotCommand.DeleteSchedule c -> ScheduleRules.delete(step, c);
             case SnapshotCommand.NoteSchedule c -> ScheduleRules.note(step, c);
             case SnapshotCommand.MapSnapshot c -> SnapshotViews.map(step, c);

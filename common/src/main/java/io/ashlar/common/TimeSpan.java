@@ -1,4 +1,4 @@
-package io.ashlar.cli.common;
+package io.ashlar.common;
 
 import java.math.BigDecimal;
 import java.util.List;
