@@ -10,6 +10,9 @@ public record NbdAddress(String host, int port, String export) {
     private static final int DEFAULT_PORT = 10809;
     private static final int URL_MAX = 512;
 
+    static final String SERVER_COMMAND =
+            "'qemu-nbd --read-only --persistent --shared 0 --export-name NAME'";
+
     /**
      * @throws StorageException if it is not such a URL
      */
@@ -31,8 +34,8 @@ public record NbdAddress(String host, int port, String export) {
             // Reported below.
         }
         throw StorageException.invalid(
-                "the source is not nbd://HOST[:PORT][/EXPORT]",
-                "serve the image with 'qemu-nbd --read-only --persistent --shared 0', and give its URL");
+                "the source is not nbd://HOST[:PORT]/NAME",
+                "serve the image with " + SERVER_COMMAND + ", and give its URL");
     }
 
     @Override

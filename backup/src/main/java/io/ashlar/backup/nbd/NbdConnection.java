@@ -45,9 +45,19 @@ final class NbdConnection implements AutoCloseable {
     private static final int REPLY_TYPE_ERROR_BIT = 1 << 15;
     private static final int STATE_ZERO = 2;
 
+    /** Requests that are aligned to this satisfy any server's minimum block size. */
+    static final int ALIGNMENT = 64 << 10;
+
     private static final int PAYLOAD_BYTES_MAX = 33 << 20;
     private static final int HANDSHAKE_MILLIS = 5_000;
     private static final int REQUEST_MILLIS = 60_000;
+
+    /** The server works, but does not offer the export. */
+    static final class RefusedException extends IOException {
+        RefusedException() {
+            super("the server has no such export, or requires TLS");
+        }
+    }
 
     private record Reply(int type, ByteBuffer payload) {}
 
@@ -104,7 +114,7 @@ final class NbdConnection implements AutoCloseable {
             }
         }
         if (replies.getLast().type() != REP_ACK || bytes < 0) {
-            throw new IOException("the server has no such export, or requires TLS");
+            throw new RefusedException();
         }
     }
 

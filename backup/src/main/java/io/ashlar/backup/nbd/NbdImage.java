@@ -1,7 +1,8 @@
 package io.ashlar.backup.nbd;
 
+import static io.ashlar.backup.nbd.NbdConnection.ALIGNMENT;
+
 import io.ashlar.backup.Image;
-import io.ashlar.backup.store.StorageException;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.util.Arrays;
@@ -10,46 +11,20 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 
 /** A read-only NBD export, with a connection for each concurrent call. */
 public final class NbdImage implements Image {
-    /** Requests are aligned to this, which satisfies any server's minimum block size. */
-    private static final int ALIGNMENT = 64 << 10;
-
     private static final int STATUS_BYTES = 1 << 30;
 
     private interface Call<T> {
         T on(NbdConnection connection) throws IOException;
     }
 
-    private final NbdAddress address;
+    private final NbdSource source;
     private final long bytes;
     private final Deque<NbdConnection> idle = new ConcurrentLinkedDeque<>();
     private volatile boolean isClosed;
 
-    /**
-     * @param bytes from {@link #probe}; an export of another size is refused
-     */
-    public NbdImage(NbdAddress address, long bytes) {
-        this.address = address;
-        this.bytes = bytes;
-    }
-
-    /** Checks that an export is read-only and accepts several clients, and returns its size. */
-    public static long probe(NbdAddress address) {
-        try (NbdConnection first = new NbdConnection(address)) {
-            if (!first.isReadOnly()) {
-                throw StorageException.invalid(
-                        address + " is writable, so it could change during the import",
-                        "serve it with --read-only");
-            }
-            try (NbdConnection second = new NbdConnection(address)) {
-                return second.bytes();
-            } catch (IOException _) {
-                throw StorageException.invalid(
-                        address + " accepts only one connection",
-                        "serve it with --persistent --shared 0");
-            }
-        } catch (IOException e) {
-            throw failure(address, e);
-        }
+    public NbdImage(NbdSource source) {
+        this.source = source;
+        this.bytes = source.bytes();
     }
 
     @Override
@@ -79,11 +54,7 @@ public final class NbdImage implements Image {
         NbdConnection connection = idle.poll();
         try {
             if (connection == null) {
-                connection = new NbdConnection(address);
-            }
-            if (connection.bytes() != bytes || !connection.isReadOnly()) {
-                throw new IOException(
-                        "the export is writable or has another size than at the start");
+                connection = source.connect();
             }
             T result = call.on(connection);
             idle.push(connection);
@@ -96,18 +67,8 @@ public final class NbdImage implements Image {
                 connection.close();
             }
             closeIdle(); // they are broken too if the server has restarted
-            throw failure(address, e);
+            throw NbdSource.failure(source.address(), e);
         }
-    }
-
-    private static StorageException failure(NbdAddress address, Exception e) {
-        String reason =
-                e instanceof IOException io && io.getMessage() != null
-                        ? io.getMessage()
-                        : e.getClass().getSimpleName();
-        return StorageException.unavailable(
-                "cannot read " + address + ": " + reason,
-                "serve the same image there with 'qemu-nbd --read-only --persistent --shared 0'");
     }
 
     private void closeIdle() {

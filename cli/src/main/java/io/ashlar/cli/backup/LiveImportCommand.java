@@ -15,13 +15,13 @@ import picocli.CommandLine.Parameters;
         name = "live-import",
         description = {
             "Create a volume from an NBD export, and use it while it is copied.",
-            "Serve a disk image or another array's LUN with 'qemu-nbd --read-only --persistent --shared 0'. Every node must reach it, and it must not change until the copy is complete."
+            "Serve a disk image or another array's LUN with 'qemu-nbd --read-only --persistent --shared 0 --export-name NAME', with another name for each image. Every node must reach it, and it must not change until the copy is complete."
         })
 public final class LiveImportCommand implements Runnable {
     @Mixin private final Connection connection = new Connection();
     @Mixin private final WaitOption wait = new WaitOption();
 
-    @Parameters(index = "0", paramLabel = "URL", description = "nbd://HOST[:PORT][/EXPORT]")
+    @Parameters(index = "0", paramLabel = "URL", description = "nbd://HOST[:PORT]/NAME")
     private String source = "";
 
     @Parameters(index = "1", paramLabel = "NAME", description = "The new volume.")

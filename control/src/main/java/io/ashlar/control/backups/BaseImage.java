@@ -4,7 +4,7 @@ import io.ashlar.backup.BackupImage;
 import io.ashlar.backup.Image;
 import io.ashlar.backup.Repository;
 import io.ashlar.backup.Series;
-import io.ashlar.backup.nbd.NbdAddress;
+import io.ashlar.backup.nbd.NbdSource;
 import io.ashlar.backup.nbd.NbdImage;
 import io.ashlar.backup.store.StorageException;
 import io.ashlar.common.VolumeId;
@@ -135,7 +135,7 @@ final class BaseImage {
             open =
                     switch (base) {
                         case ExternalBase.OfNbd nbd ->
-                                new NbdImage(NbdAddress.parse(nbd.url()), nbd.bytes());
+                                new NbdImage(new NbdSource(nbd.url(), nbd.bytes()));
                         case ExternalBase.OfBackup backup -> open(backup);
                     };
             openedNanos = env.nanos();

@@ -7,7 +7,7 @@ import io.ashlar.backup.Repository;
 import io.ashlar.backup.Series;
 import io.ashlar.backup.format.Manifest;
 import io.ashlar.backup.nbd.NbdAddress;
-import io.ashlar.backup.nbd.NbdImage;
+import io.ashlar.backup.nbd.NbdSource;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.cluster.JobStamps;
@@ -69,7 +69,7 @@ public record RestoreOperations(
                         .reduce((_, later) -> later);
         String source =
                 switch (base) {
-                    case ExternalBase.OfNbd nbd -> nbd.url();
+                    case ExternalBase.OfNbd nbd -> nbd.source();
                     case ExternalBase.OfBackup backup ->
                             "backup "
                                     + Backup.id(backup.series(), backup.run())
@@ -205,7 +205,8 @@ public record RestoreOperations(
     public Schemas.Fill importLive(Schemas.LiveImport request) {
         String url = ControlException.required(request.source(), "source");
         NbdAddress address = NbdAddress.parse(url);
-        long bytes = repositories.call(address.toString(), () -> NbdImage.probe(address));
+        NbdSource source = repositories.call(address.toString(), () -> NbdSource.probe(url));
+        long bytes = source.bytes();
         return create(
                 command(
                         Schemas.CreateVolume.builder()
@@ -215,7 +216,7 @@ public record RestoreOperations(
                                 .logicalBlockBytes(request.logicalBlockBytes())
                                 .encrypted(request.encrypted())
                                 .build(),
-                        new ExternalBase.OfNbd(url, bytes)),
+                        new ExternalBase.OfNbd(source.url(), bytes)),
                 null);
     }
 

@@ -22,11 +22,15 @@ public sealed interface ExternalBase {
         }
     }
 
-    /** A read-only NBD export. */
+    /**
+     * A read-only NBD export.
+     *
+     * @param url its fragment identifies the image
+     */
     record OfNbd(String url, long bytes) implements ExternalBase {
         @Override
         public String source() {
-            return url;
+            return url.replaceFirst("#.*", "");
         }
     }
 }

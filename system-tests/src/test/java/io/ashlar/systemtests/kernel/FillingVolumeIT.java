@@ -32,7 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class FillingVolumeIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int NBD_PORT = Integer.getInteger("ashlar.portOffset", 0) + 8620;
-    private static final String NBD_URL = "nbd://127.0.0.1:" + NBD_PORT;
+    private static final String NBD_SERVER = "nbd://127.0.0.1:" + NBD_PORT;
+    private static final String NBD_URL = NBD_SERVER + "/web";
     private static final int PARTITION_BYTES = 1 << 20;
 
     @TempDir private Path files;
@@ -46,11 +47,17 @@ final class FillingVolumeIT {
     }
 
     private void serve(String... arguments) throws Exception {
+        serveAs("web", arguments);
+    }
+
+    private void serveAs(String export, String... arguments) throws Exception {
         stopServer();
         List<String> command =
                 new ArrayList<>(
                         List.of(
                                 "qemu-nbd",
+                                "--export-name",
+                                export,
                                 "--persistent",
                                 "--shared",
                                 "0",
@@ -67,7 +74,10 @@ final class FillingVolumeIT {
         Waiting.until(
                 "qemu-nbd answers",
                 TIMEOUT,
-                () -> Program.run(TIMEOUT, "qemu-img", "info", NBD_URL).exitCode() == 0);
+                () ->
+                        Program.run(TIMEOUT, "qemu-img", "info", NBD_SERVER + "/" + export)
+                                        .exitCode()
+                                == 0);
     }
 
     /**
@@ -213,6 +223,56 @@ final class FillingVolumeIT {
                 .orThrow();
         cluster.ashlar(1, "snapshot", "create", "imported", "late").orThrow();
         cluster.assertReplicasEqual();
+    }
+
+    /** Protects who migrates several VMs through one port, and stops a server too early. */
+    @Test
+    void aLiveImportReadsNoOtherImage(DevCluster cluster) throws Exception {
+        String image = files.resolve("web.raw").toString();
+        String other = files.resolve("other.raw").toString();
+        String clone = files.resolve("clone.raw").toString();
+        Program.run(
+                        TIMEOUT,
+                        "sh",
+                        "-c",
+                        "head -c 128M /dev/urandom > $0 && head -c 128M /dev/urandom > $1 && cp $0 $2",
+                        image,
+                        other,
+                        clone)
+                .orThrow();
+        io("write -P 7 101M 4k", clone);
+        serve("--read-only", "--format", "raw", image);
+        long job =
+                beginPaused(
+                        cluster,
+                        "/v1/live-imports",
+                        "{\"name\": \"bound\", \"source\": \"" + NBD_URL + "\"}");
+        serve("--read-only", "--format", "raw", other);
+        cluster.api(1).change("POST", "/v1/jobs/" + job + "/resume", "");
+        awaitStall(cluster, job, "another image");
+        serveAs("clone", "--read-only", "--format", "raw", clone);
+        awaitStall(cluster, job, "no such export");
+
+        serve("--read-only", "--format", "raw", image);
+        awaitFilled(cluster, job);
+        String url = cluster.url(1, map(cluster, "bound"));
+        Program.run(TIMEOUT, "qemu-img", "compare", "-f", "raw", "-F", "raw", url, image).orThrow();
+
+        // Samples cannot tell clones apart, so an export needs a name.
+        serveAs("", "--read-only", "--format", "raw", clone);
+        assertThat(cluster.ashlar(1, "volume", "live-import", NBD_SERVER, "unnamed").errors())
+                .contains("--export-name");
+    }
+
+    private static void awaitStall(DevCluster cluster, long job, String reason) throws Exception {
+        NodeApi api = cluster.api(1);
+        Waiting.until(
+                "health reports " + reason,
+                TIMEOUT,
+                () ->
+                        api.job(job).path("state").asString().equals("DONE")
+                                || api.get("/v1/health").toString().contains(reason));
+        assertThat(api.job(job).path("state").asString()).isNotEqualTo("DONE");
     }
 
     @Test
