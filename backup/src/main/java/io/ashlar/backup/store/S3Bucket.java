@@ -148,9 +148,20 @@ record S3Bucket(S3Client client, String name, String prefix, String url) {
             case "PermanentRedirect", "AuthorizationHeaderMalformed" -> "give the bucket's region";
             case "ExpiredToken", "InvalidToken", "TokenRefreshRequired" ->
                     "give a new session token, or use the credential chain";
+            default -> remedy(status, code.isEmpty());
+        };
+    }
+
+    /** A server that refuses an upload before it reads the body yields no code. */
+    private static String remedy(int status, boolean lacksCode) {
+        return switch (status) {
+            case 301, 307 -> "give the bucket's region";
+            case 403 -> "allow the access key to list the bucket, and to get and put objects";
+            case 404 -> "create the bucket, or correct its name and the endpoint";
+            case 405, 501 -> "use a server that supports this request";
             default ->
-                    status == 403
-                            ? "allow the access key to list the bucket, and to get and put objects"
+                    status == 400 && lacksCode
+                            ? "check the credentials, the region and the bucket's quota"
                             : "check the server's load and free space, which 'ashlar backup prune' can reclaim";
         };
     }

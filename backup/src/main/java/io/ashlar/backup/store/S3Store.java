@@ -63,12 +63,12 @@ final class S3Store implements ObjectStore {
                 upload(name, data, length, md5, hasCondition);
                 return true;
             } catch (S3Exception e) {
+                // The SDK drops the body, and so the code, of a response that precedes the upload.
                 if (e.statusCode() == 412) {
                     return false;
-                } else if (hasCondition && S3Bucket.code(e).equals("NotImplemented")) {
+                } else if (hasCondition && e.statusCode() == 501) {
                     isConditional = false;
-                } else if (!S3Bucket.code(e).equals("ConditionalRequestConflict")
-                        || attempt == CONFLICT_ATTEMPTS) {
+                } else if (e.statusCode() != 409 || attempt == CONFLICT_ATTEMPTS) {
                     throw e;
                 }
             }
