@@ -27,7 +27,7 @@ info:
     of this document increases; ignore unknown fields. Changes with unknown fields or query
     parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
     body.
-  version: 1.11.0
+  version: 1.12.0
   x-ashlar-release: 0.7.0
   license:
     name: Apache License 2.0
@@ -4623,6 +4623,7 @@ components:
         node: {type: integer}
         problem: {type: [string, 'null'], description: 'Absent if the node can read and write the repository'}
         mayDelete: {type: [boolean, 'null'], description: 'If false, backups work and nothing is pruned'}
+        isVersioned: {type: [boolean, 'null'], description: 'If true, pruning frees space only through a lifecycle rule of the bucket'}
     VolumeBackup:
       type: object
       required: [id, policy, time, volumes]
@@ -4648,6 +4649,7 @@ components:
         isComplete: {type: boolean, description: 'False if it continues after 10 s. Repeat the request on the same node, with a new idempotency key, to wait for it'}
         deleted: {type: array, items: {type: string}, description: 'Ids of backups'}
         freedBytes: {type: integer, format: int64, description: '0 in a dry run'}
+        hiddenBytes: {type: [integer, 'null'], format: int64, description: 'Deleted, but kept by a versioned bucket until a lifecycle rule removes them; absent if none'}
         problems: {type: array, items: {type: string}, description: 'Series that could not be pruned'}
     SetBackupPolicy:
       type: object
@@ -4727,12 +4729,13 @@ components:
         suffix: {type: [string, 'null'], description: 'Appended to each volume''s name'}
         pool: {type: [string, 'null'], description: 'The pool named default if absent'}
         encrypted: {type: [boolean, 'null'], description: 'As the original if absent'}
+        unpinned: {type: [boolean, 'null'], description: 'Restore even if the backup cannot be pinned against pruning by another cluster'}
     LiveImport:
       type: object
       additionalProperties: false
       properties:
         name: {type: [string, 'null']}
-        source: {type: [string, 'null'], description: 'nbd://HOST[:PORT][/EXPORT]'}
+        source: {type: [string, 'null'], description: 'nbd://HOST[:PORT]/NAME'}
         pool: {type: [string, 'null'], description: 'The pool named default if absent'}
         logicalBlockBytes: {type: [integer, 'null'], description: '512 or 4096; 512 if absent'}
         encrypted: {type: [boolean, 'null']}

@@ -31,20 +31,17 @@ public final class Pins {
         this.series = series;
     }
 
-    /** Returns false if the repository refuses it, as with read-only credentials. */
-    public boolean tryToAdd(long run, long nowMillis) {
+    /**
+     * @throws StorageException if the repository refuses it, as with read-only credentials
+     */
+    public void add(long run, long nowMillis) {
         // Whole days, so that all nodes of a restore write the same object.
         long until =
                 Instant.ofEpochMilli(nowMillis)
                         .truncatedTo(ChronoUnit.DAYS)
                         .plus(LIFETIME)
                         .toEpochMilli();
-        try {
-            series.store().put(series.name(Series.PINS, run + "-" + until), CONTENTS);
-            return true;
-        } catch (StorageException _) {
-            return false;
-        }
+        series.store().put(series.name(Series.PINS, run + "-" + until), CONTENTS);
     }
 
     /** Those of the runs that are known to have no pin. */

@@ -30,6 +30,7 @@ public final class Pruner {
 
     private final Series series;
     private long freedBytes;
+    private long hiddenBytes;
 
     public Pruner(Series series) {
         this.series = series;
@@ -37,6 +38,11 @@ public final class Pruner {
 
     public long freedBytes() {
         return freedBytes;
+    }
+
+    /** What it has deleted, and a versioned bucket still keeps. */
+    public long hiddenBytes() {
+        return hiddenBytes;
     }
 
     /**
@@ -196,7 +202,10 @@ public final class Pruner {
     }
 
     private void delete(String directory, ObjectStore.Entry entry) {
-        series.store().delete(series.name(directory, entry.name()));
-        freedBytes += entry.bytes();
+        if (series.store().delete(series.name(directory, entry.name()))) {
+            freedBytes += entry.bytes();
+        } else {
+            hiddenBytes += entry.bytes();
+        }
     }
 }

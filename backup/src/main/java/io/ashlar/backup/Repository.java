@@ -115,13 +115,13 @@ public final class Repository implements AutoCloseable {
     }
 
     /**
-     * Writes an object beside the series, and returns whether it can delete it again. The name is
-     * fixed, so that no more than one stays for each node.
+     * Writes an object beside the series, and deletes it again. The name is fixed, so that no more
+     * than one stays for each node.
      */
-    public boolean checkWritable(int node) {
+    public Deletion checkWritable(int node) {
         String name = SERIES + "/probe-" + node;
         store.put(name, new byte[1]);
-        return series(new UUID(0, 0)).tryToDelete(name);
+        return Deletion.attempt(store, name);
     }
 
     /**

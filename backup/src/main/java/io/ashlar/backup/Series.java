@@ -86,15 +86,7 @@ public final class Series {
 
     /** Returns false if the credentials may not delete. */
     boolean tryToDelete(String name) {
-        try {
-            store.delete(name);
-            return true;
-        } catch (StorageException e) {
-            if (e.kind() != StorageException.Kind.UNDELETABLE) {
-                throw e;
-            }
-            return false;
-        }
+        return Deletion.attempt(store, name) != Deletion.DENIED;
     }
 
     // ---- packs

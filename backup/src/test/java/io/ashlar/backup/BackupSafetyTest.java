@@ -174,7 +174,7 @@ class BackupSafetyTest {
     @Test
     void aPinKeepsABackupUntilItExpires() {
         backUp(2);
-        assertThat(policy.series().pins().tryToAdd(1, policy.now)).isTrue();
+        policy.series().pins().add(1, policy.now);
         backUp(5);
         assertThat(policy.retained()).containsExactly(1L, 6L, 7L);
         policy.assertAllRestore();

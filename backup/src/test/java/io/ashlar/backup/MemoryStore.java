@@ -118,8 +118,9 @@ final class MemoryStore implements ObjectStore {
     }
 
     @Override
-    public void delete(String name) {
+    public boolean delete(String name) {
         call(() -> objects.remove(name));
+        return true;
     }
 
     @Override

@@ -43,7 +43,8 @@ public record NbdSource(String url, long bytes) {
             }
             if (address.export().isEmpty() || servesAnyName(address)) {
                 throw StorageException.invalid(
-                        address + " has no name of its own, so another image on its port could be taken for it",
+                        address
+                                + " has no name of its own, so another image on its port could be taken for it",
                         "serve it with "
                                 + NbdAddress.SERVER_COMMAND
                                 + ", with another name for each image, and give nbd://HOST/NAME");
@@ -99,7 +100,8 @@ public record NbdSource(String url, long bytes) {
         for (long unit : sampledUnits(Math.ceilDiv(connection.bytes(), ALIGNMENT))) {
             long offset = unit * ALIGNMENT;
             digest.update(
-                    connection.read(offset, (int) Math.min(ALIGNMENT, connection.bytes() - offset)));
+                    connection.read(
+                            offset, (int) Math.min(ALIGNMENT, connection.bytes() - offset)));
         }
         return HexFormat.of().formatHex(digest.digest(), 0, DIGEST_BYTES);
     }

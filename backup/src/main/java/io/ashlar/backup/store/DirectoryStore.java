@@ -207,10 +207,11 @@ record DirectoryStore(Path root, LongConsumer pace) implements ObjectStore {
     }
 
     @Override
-    public void delete(String name) {
+    public boolean delete(String name) {
         requireMarker();
         try {
             Files.deleteIfExists(root.resolve(name));
+            return true;
         } catch (IOException e) {
             StorageException failure = failure("delete", root.resolve(name), e);
             throw e instanceof AccessDeniedException

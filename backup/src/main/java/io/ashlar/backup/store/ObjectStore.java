@@ -48,8 +48,12 @@ public interface ObjectStore extends AutoCloseable {
     /** The direct children of a directory. A listing may be incomplete, so it proves no absence. */
     List<Entry> list(String directory);
 
-    /** Succeeds if the object does not exist. */
-    void delete(String name);
+    /**
+     * Succeeds if the object does not exist.
+     *
+     * @return false if the store keeps the object's data as a hidden version
+     */
+    boolean delete(String name);
 
     /** Removes a directory that holds only empty directories, if the store has directories. */
     default void deleteDirectory(String directory) {}

@@ -96,7 +96,7 @@ final class S3History implements ObjectStore {
     }
 
     @Override
-    public void delete(String name) {
+    public boolean delete(String name) {
         throw readOnly();
     }
 

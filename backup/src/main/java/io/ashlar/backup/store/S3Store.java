@@ -162,16 +162,21 @@ final class S3Store implements ObjectStore {
         return entries;
     }
 
+    /** Leaves versions alone: they may be what protects the backups from a mistake or an attack. */
     @Override
-    public void delete(String name) {
+    public boolean delete(String name) {
         var request =
                 DeleteObjectRequest.builder().bucket(bucket.name()).key(bucket.prefix() + name);
         try {
-            bucket.call("delete", name, () -> bucket.client().deleteObject(request.build()));
+            var response =
+                    bucket.call(
+                            "delete", name, () -> bucket.client().deleteObject(request.build()));
+            return !Boolean.TRUE.equals(response.deleteMarker());
         } catch (StorageException e) {
             if (e.kind() != StorageException.Kind.MISSING) { // S3 itself answers 204
                 throw e;
             }
+            return true;
         }
     }
 

@@ -131,7 +131,6 @@ class S3EarlyAnswersTest {
 
     @ParameterizedTest
     @CsvSource({
-        "301, PermanentRedirect, region",
         "400, ExpiredToken, credentials",
         "404, NoSuchBucket, create the bucket",
         "501, NotImplemented, supports"

@@ -224,10 +224,22 @@ public final class BackupCommand {
             @Option(
                             names = "--encrypted",
                             description = "Encrypt them, even if the originals were not encrypted.")
-                    boolean isEncrypted) {
+                    boolean isEncrypted,
+            @Option(
+                            names = "--unpinned",
+                            description =
+                                    "Restore even if the backup cannot be pinned, as with read-only credentials. No cluster may prune it until the volumes are filled.")
+                    boolean isUnpinned) {
         var request =
                 new Schemas.RestoreBackup(
-                        repository, backup, volumes, name, suffix, pool, isEncrypted ? true : null);
+                        repository,
+                        backup,
+                        volumes,
+                        name,
+                        suffix,
+                        pool,
+                        isEncrypted ? true : null,
+                        isUnpinned ? true : null);
         var reply = connection.send(Api.restoreBackup(request));
         wait.forFills(connection, reply.json(), reply::value);
     }

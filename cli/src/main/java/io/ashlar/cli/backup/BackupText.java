@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 
 /** Repositories, policies and backups as text. */
 final class BackupText {
+    static final String VERSIONED =
+            "the bucket is versioned, so pruning frees space only through a lifecycle rule that removes noncurrent versions";
+
     private BackupText() {}
 
     static String repositories(List<Schemas.BackupRepository> repositories) {
@@ -36,6 +39,9 @@ final class BackupText {
     private static String result(Schemas.RepositoryCheck check) {
         if (check.problem() != null) {
             return PrintableText.escape(check.problem());
+        }
+        if (Boolean.TRUE.equals(check.isVersioned())) {
+            return "ok, but " + VERSIONED;
         }
         return Boolean.FALSE.equals(check.mayDelete())
                 ? "ok, but the credentials cannot delete, so nothing is pruned"

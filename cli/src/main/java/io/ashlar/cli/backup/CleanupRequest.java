@@ -35,6 +35,10 @@ record CleanupRequest(ConfirmingConnection connection, Call<Schemas.BackupCleanu
                         "%s backups deleted, %s freed\n"
                                 .formatted(
                                         done.deleted().size(), ByteSize.format(done.freedBytes())));
+        long hidden = reply.json().path("hiddenBytes").asLong(0);
+        if (hidden > 0) {
+            connection.warn(ByteSize.format(hidden) + " are only hidden: " + BackupText.VERSIONED);
+        }
         JsonNode problems = reply.json().path("problems");
         if (!problems.isEmpty()) {
             throw CliException.failed(

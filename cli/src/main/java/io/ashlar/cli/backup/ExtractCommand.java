@@ -148,7 +148,14 @@ final class ExtractCommand implements Runnable {
         }
         Series series = repository.series(backup.series());
         BackupImage image = BackupImage.of(series, backup.run(), backup.volume(volume));
-        series.pins().tryToAdd(backup.run(), System.currentTimeMillis());
+        try {
+            series.pins().add(backup.run(), System.currentTimeMillis());
+        } catch (StorageException _) {
+            warn(
+                    "backup "
+                            + backup.id()
+                            + " cannot be pinned; if it is pruned meanwhile, the extraction fails");
+        }
         SalvagingImage salvaged = new SalvagingImage(image);
         try {
             invocation.write(

@@ -3,9 +3,8 @@ package io.ashlar.control.backups;
 import io.ashlar.backup.BackupImage;
 import io.ashlar.backup.Image;
 import io.ashlar.backup.Repository;
-import io.ashlar.backup.Series;
-import io.ashlar.backup.nbd.NbdSource;
 import io.ashlar.backup.nbd.NbdImage;
+import io.ashlar.backup.nbd.NbdSource;
 import io.ashlar.backup.store.StorageException;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
@@ -36,8 +35,6 @@ final class BaseImage {
     /** A failure is reported for this long, and a read that takes longer is reported too. */
     private static final long PROBLEM_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private static final long PIN_NANOS = TimeUnit.DAYS.toNanos(1);
-
     private record Failure(String message, long nanos) {}
 
     private final VolumeId volume;
@@ -48,7 +45,6 @@ final class BaseImage {
     private final Map<Thread, Long> readsBegun = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Image> image = new AtomicReference<>();
     private final Lock opening = new ReentrantLock();
-    private long openedNanos;
     private volatile @Nullable Failure outage;
     private volatile @Nullable Failure damage;
 
@@ -130,15 +126,13 @@ final class BaseImage {
 
     private Image openLocked() {
         Image open = image.get();
-        if (open == null || env.nanos() - openedNanos > PIN_NANOS) {
-            close();
+        if (open == null) {
             open =
                     switch (base) {
                         case ExternalBase.OfNbd nbd ->
                                 new NbdImage(new NbdSource(nbd.url(), nbd.bytes()));
                         case ExternalBase.OfBackup backup -> open(backup);
                     };
-            openedNanos = env.nanos();
             image.set(open);
         }
         return open;
@@ -148,10 +142,8 @@ final class BaseImage {
         Repository repository =
                 repositories.open(Repositories.named(state.get(), backup.repository()), _ -> {});
         try {
-            Series series = repository.series(backup.series());
-            Image opened = BackupImage.of(series, backup.run(), backup.volume());
-            series.pins().tryToAdd(backup.run(), env.millis());
-            return opened;
+            return BackupImage.of(
+                    repository.series(backup.series()), backup.run(), backup.volume());
         } catch (RuntimeException e) {
             repository.close();
             throw e;

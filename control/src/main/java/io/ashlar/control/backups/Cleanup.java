@@ -44,6 +44,7 @@ public final class Cleanup {
     private final List<String> deleted = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private long freedBytes;
+    private long hiddenBytes;
 
     public Cleanup(ControlAccess control, Repository repository, long nowMillis, boolean isDryRun) {
         this.control = control;
@@ -73,7 +74,7 @@ public final class Cleanup {
         return runs;
     }
 
-    private static Optional<BackupPolicy> writer(ControlState state, UUID series) {
+    static Optional<BackupPolicy> writer(ControlState state, UUID series) {
         return state.backups().policies().values().stream()
                 .filter(policy -> policy.status().series().equals(series))
                 .findFirst();
@@ -126,7 +127,7 @@ public final class Cleanup {
             pruner.abandonBetween(
                     newest.map(Committed::run).orElse(0L),
                     status.running().map(BackupRun::number).orElse(status.nextRun()));
-            freedBytes += pruner.freedBytes();
+            count(pruner);
         }
     }
 
@@ -136,7 +137,7 @@ public final class Cleanup {
         }
         Pruner pruner = new Pruner(series);
         Inventory inventory = pruner.prune(newest, runs);
-        freedBytes += pruner.freedBytes();
+        count(pruner);
         Consumer<BackupStatusBuilder> forget =
                 next -> {
                     if (next.series().equals(series.id())) {
@@ -151,6 +152,11 @@ public final class Cleanup {
                 };
         writer(control.current(), series.id())
                 .ifPresent(policy -> PolicyStatuses.update(control, policy.name(), forget));
+    }
+
+    private void count(Pruner pruner) {
+        freedBytes += pruner.freedBytes();
+        hiddenBytes += pruner.hiddenBytes();
     }
 
     private static SortedSet<Long> minus(SortedSet<Long> all, Set<Long> removed) {
@@ -262,7 +268,7 @@ public final class Cleanup {
         if (!isDryRun) {
             Pruner pruner = new Pruner(series);
             pruner.deleteSeries();
-            freedBytes += pruner.freedBytes();
+            count(pruner);
         }
     }
 
@@ -314,6 +320,10 @@ public final class Cleanup {
 
     private Schemas.BackupCleanup result() {
         return new Schemas.BackupCleanup(
-                true, List.copyOf(deleted), freedBytes, List.copyOf(problems));
+                true,
+                List.copyOf(deleted),
+                freedBytes,
+                hiddenBytes == 0 ? null : hiddenBytes,
+                List.copyOf(problems));
     }
 }

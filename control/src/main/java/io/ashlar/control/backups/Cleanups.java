@@ -25,7 +25,7 @@ import java.util.function.Function;
 public final class Cleanups {
     private static final Duration WAIT = Duration.ofSeconds(10);
     private static final Schemas.BackupCleanup RUNNING =
-            new Schemas.BackupCleanup(false, List.of(), 0, List.of());
+            new Schemas.BackupCleanup(false, List.of(), 0, null, List.of());
 
     private static final class Job {
         final String request;

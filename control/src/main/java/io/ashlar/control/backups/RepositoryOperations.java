@@ -1,6 +1,7 @@
 package io.ashlar.control.backups;
 
 import io.ashlar.api.Schemas;
+import io.ashlar.backup.Deletion;
 import io.ashlar.backup.Futures;
 import io.ashlar.backup.Repository;
 import io.ashlar.backup.format.RepositoryKey;
@@ -196,7 +197,7 @@ public record RepositoryOperations(
         try {
             return peers.checkRepository(node, name);
         } catch (ControlException e) {
-            return new Schemas.RepositoryCheck(node.id().value(), e.getMessage(), null);
+            return new Schemas.RepositoryCheck(node.id().value(), e.getMessage(), null, null);
         }
     }
 
@@ -204,16 +205,17 @@ public record RepositoryOperations(
         int node = self.value();
         try {
             BackupRepository named = Repositories.named(control.current(), name);
-            return repositories.with(
-                    named,
-                    repository ->
-                            new Schemas.RepositoryCheck(
-                                    node,
-                                    null,
-                                    named.options().asOfMillis() == 0
-                                            && repository.checkWritable(node)));
+            boolean isReadOnly = named.options().asOfMillis() != 0;
+            Deletion deletion =
+                    repositories.with(
+                            named, open -> isReadOnly ? Deletion.DENIED : open.checkWritable(node));
+            return new Schemas.RepositoryCheck(
+                    node,
+                    null,
+                    deletion != Deletion.DENIED,
+                    deletion == Deletion.HIDDEN ? true : null);
         } catch (StorageException e) {
-            return new Schemas.RepositoryCheck(node, e.getMessage(), null);
+            return new Schemas.RepositoryCheck(node, e.getMessage(), null, null);
         }
     }
 }

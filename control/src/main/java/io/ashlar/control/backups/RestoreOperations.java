@@ -8,6 +8,7 @@ import io.ashlar.backup.Series;
 import io.ashlar.backup.format.Manifest;
 import io.ashlar.backup.nbd.NbdAddress;
 import io.ashlar.backup.nbd.NbdSource;
+import io.ashlar.backup.store.StorageException;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.cluster.JobStamps;
@@ -171,7 +172,7 @@ public record RestoreOperations(
                                 .collect(Collectors.toSet());
         Series series = repository.series(backup.series());
         if (!isDryRun) {
-            series.pins().tryToAdd(backup.run(), control.env().millis());
+            pin(series, backup, request);
         }
         String damage = "backup " + backup.id() + " is damaged, so part of it may be unreadable";
         return new Found(
@@ -181,6 +182,23 @@ public record RestoreOperations(
                         .filter(each -> names.contains(each.name()))
                         .toList(),
                 found.warning().orElse(backup.isDamaged() ? damage : null));
+    }
+
+    private void pin(Series series, Backup backup, Schemas.RestoreBackup request) {
+        try {
+            series.pins().add(backup.run(), control.env().millis());
+        } catch (StorageException e) {
+            String repository = String.valueOf(request.repository());
+            if (!Boolean.TRUE.equals(request.unpinned())
+                    && RestorePins.isNeeded(control.current(), repository, series.id())) {
+                throw ControlException.conflict(
+                        "backup_unpinned",
+                        "backup %s cannot be pinned, so the cluster that has made it could prune it during the restore (%s)"
+                                .formatted(backup.id(), e.getMessage().split("; ", 2)[0]),
+                        "give this cluster write access to the repository; or, if no cluster prunes it until the"
+                                + " volumes are filled, add --unpinned");
+            }
+        }
     }
 
     private static Schemas.CreateVolume volume(

@@ -170,4 +170,14 @@ public record BackupChecks(ClusterSurvey survey, Raised raised) {
                 Subjects.volume(volume),
                 "node " + node.value() + " cannot fill volume " + volume + ": " + problem);
     }
+
+    /**
+     * @param problem with its remedy
+     */
+    public static Condition unpinned(NodeId node, String volume, String problem) {
+        return HealthCode.RESTORE_UNPINNED.about(
+                Subjects.volume(volume),
+                "node %s cannot pin the backup of volume %s, so another cluster could prune it: %s"
+                        .formatted(node.value(), volume, problem));
+    }
 }

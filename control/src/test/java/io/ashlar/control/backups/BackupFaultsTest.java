@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.backup.Backup;
+import io.ashlar.backup.Deletion;
 import io.ashlar.backup.SalvagingImage;
 import io.ashlar.backup.store.ObjectStore;
 import io.ashlar.metadata.backups.BackupCommand;
@@ -304,7 +305,7 @@ class BackupFaultsTest {
     void whatIsInUseIsNotDeleted() {
         List<String> ids = backUp(cluster, 2);
         UUID series = cluster.status().series();
-        site.repository().series(series).pins().tryToAdd(1, site.millis);
+        site.repository().series(series).pins().add(1, site.millis);
         assertThatThrownBy(() -> cluster.cleanup().deleteBackup(ids.get(0), false))
                 .hasMessageContaining("a restore");
         assertThatThrownBy(() -> cluster.cleanup().deleteBackup(ids.get(1), true))
@@ -328,7 +329,7 @@ class BackupFaultsTest {
         List<String> ids = backUp(cluster, 6);
         assertThat(site.assertAllRestore()).isEqualTo(ids.subList(3, 6));
         assertThat(cluster.status().ledger().isDeletionDenied()).isTrue();
-        assertThat(site.repository().checkWritable(1)).isFalse();
+        assertThat(site.repository().checkWritable(1)).isEqualTo(Deletion.DENIED);
     }
 
     @Test

@@ -193,7 +193,7 @@ final class FaultyStore {
         }
 
         @Override
-        public void delete(String name) {
+        public boolean delete(String name) {
             if (deniesDeletion) {
                 throw new StorageException(
                         StorageException.Kind.UNDELETABLE, "access is denied; allow it");
@@ -205,6 +205,7 @@ final class FaultyStore {
                         archived.remove(name);
                         return objects.remove(name);
                     });
+            return true;
         }
 
         @Override

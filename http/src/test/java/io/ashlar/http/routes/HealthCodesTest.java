@@ -558,6 +558,16 @@ class HealthCodesTest extends ApiFixture {
                 yield new Problem(
                         "policy/hourly", () -> change("DELETE", "/v1/backup-policies/hourly", ""));
             }
+            case RESTORE_UNPINNED ->
+                    local(
+                            "volume/db",
+                            () ->
+                                    List.of(
+                                            BackupChecks.unpinned(
+                                                    new NodeId(1),
+                                                    "db",
+                                                    "access is denied; allow it")),
+                            List::of);
             case RESTORE_STALLED ->
                     local(
                             "volume/db",

@@ -17,6 +17,7 @@ import io.ashlar.control.backups.BackupScheduler;
 import io.ashlar.control.backups.BackupWorkers;
 import io.ashlar.control.backups.BaseImages;
 import io.ashlar.control.backups.Repositories;
+import io.ashlar.control.backups.RestorePins;
 import io.ashlar.control.checks.LocalChecks;
 import io.ashlar.control.checks.SlowChecks;
 import io.ashlar.control.contents.ImportHost;
@@ -288,6 +289,9 @@ public final class NodeAssembly implements AutoCloseable {
         opened("base images", images);
         opened("base images' state", metadata.watch(shard, images::onState)::run);
         base.health.add(images::conditions);
+        var pins = new RestorePins(configuration.node(), metadata::state, repositories, env);
+        run(pins.task());
+        base.health.add(pins::conditions);
         SocketBuffers sockets = new SocketBuffers(SocketBuffers.LIMITS);
         opened("socket buffers", sockets.start(shard)::run);
 

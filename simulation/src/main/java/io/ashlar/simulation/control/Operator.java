@@ -234,7 +234,7 @@ final class Operator {
                         api ->
                                 api.backup.restores.restore(
                                         new Schemas.RestoreBackup(
-                                                NAME, id, null, null, suffix, "pool", null)));
+                                                NAME, id, null, null, suffix, "pool", null, null)));
         fills.ifPresent(started -> {
             Map<String, byte[]> contents = new TreeMap<>();
             started.forEach(

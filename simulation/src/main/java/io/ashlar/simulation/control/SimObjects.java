@@ -95,8 +95,9 @@ final class SimObjects {
         }
 
         @Override
-        public void delete(String name) {
+        public boolean delete(String name) {
             request(() -> objects.keySet().remove(name));
+            return true;
         }
 
         @Override

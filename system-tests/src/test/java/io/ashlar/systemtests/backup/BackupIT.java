@@ -177,8 +177,8 @@ final class BackupIT {
             elsewhere.run(overHttps + " --access-key-id reader && " + inDirectory);
             for (String source : List.of("tls", "nas")) {
                 elsewhere.run(
-                        "ashlar backup restore %s %s --suffix .%s --wait"
-                                .formatted(source, source, source));
+                        "ashlar backup restore %1$s %1$s --suffix .%1$s --wait%2$s"
+                                .formatted(source, source.equals("tls") ? " --unpinned" : ""));
                 elsewhere.run("ashlar backup repository remove " + source);
                 MirroredVolume.of(other, "big." + source, big.file()).assertEqual();
                 MirroredVolume.of(other, "small." + source, small.file()).assertEqual();
@@ -292,6 +292,59 @@ final class BackupIT {
         rotten.assertEqual();
         shell.run("ashlar backup restore mount healed --as intact --wait");
         MirroredVolume.of(cluster, "intact", volume.file()).assertEqual();
+    }
+
+    /** Protects a volume in use from the retention of the cluster that has made its backup. */
+    @Test
+    void aRestoreThatCannotPinItsBackupNeedsConsentAndStaysInHealth(DevCluster cluster)
+            throws Exception {
+        MirroredVolume volume = MirroredVolume.create(cluster, files, "pinned", 64 * MIB);
+        volume.writeRandom(0, 32 * MIB);
+        String add =
+                "ashlar backup repository add pinned s3://backups/pinned --endpoint $S3_URL --key-file key";
+        shell.run(add);
+        shell.run("ashlar backup policy set pinned pinned --repository pinned --every 0 --wait");
+        shell.run(add + " --access-key-id reader");
+        // This cluster's own retention needs no pin.
+        shell.run("ashlar backup restore pinned pinned --as own --wait");
+
+        shell.run("ashlar backup policy delete pinned");
+        assertThat(shell.tryTo("ashlar backup restore pinned pinned --as refused").errors())
+                .contains("cannot be pinned", "--unpinned");
+        String request =
+                "{\"repository\": \"pinned\", \"backup\": \"pinned\", \"name\": \"risked\", \"unpinned\": true}";
+        long job = cluster.api(1).change("POST", "/v1/restores", request).findValue("job").asLong();
+        cluster.api(1).change("POST", "/v1/jobs/" + job + "/pause", "");
+        shell.awaitCondition("RESTORE_UNPINNED", true);
+        shell.run(add);
+        shell.awaitCondition("RESTORE_UNPINNED", false);
+        String series =
+                cluster.api(1).get("/v1/backup-repositories/pinned/series").at("/0/id").asString();
+        shell.run("ashlar volume delete risked --now --yes");
+        assertThat(
+                        shell.tryTo("ashlar backup delete pinned " + series + " --series --yes")
+                                .errors())
+                .contains("a restore from");
+    }
+
+    /** Protects who prunes a full bucket, or pays for its size. */
+    @Test
+    void whatAVersionedBucketKeepsIsNotReportedAsFreed(DevCluster cluster) throws Exception {
+        s3.put("versioned").orThrow();
+        s3.put(
+                        "versioned?versioning=",
+                        "--data-binary",
+                        "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>")
+                .orThrow();
+        MirroredVolume.create(cluster, files, "hidden", 4 * MIB).writeRandom(0, 2 * MIB);
+        shell.run(
+                "ashlar backup repository add hidden s3://versioned/a --endpoint $S3_URL --key-file key");
+        shell.run("ashlar backup policy set hidden hidden --repository hidden --every 0 --wait");
+        String series = shell.policy("hidden").path("series").asString();
+        shell.run("ashlar backup policy delete hidden");
+        assertThat(shell.run("ashlar backup delete hidden " + series + " --series --yes 2>&1"))
+                .contains("0 B freed", "lifecycle rule");
+        assertThat(shell.run("ashlar backup repository check hidden")).contains("lifecycle rule");
     }
 
     @Test

@@ -587,10 +587,20 @@ RESTORE_STALLED:
   cause: A node cannot read the backup or image from which a volume is [filled](backups.md#while-a-volume-fills).
   effect: Reads of blocks that are not copied yet wait, and then fail.
   remedy: >-
-    Make the repository or the NBD server reachable again; `ashlar backup repository check REPOSITORY` tests each node's
-    access. If the message names a damaged range, its data is lost: overwrite or discard it from a host.
+    Make the repository reachable again; `ashlar backup repository check REPOSITORY` tests each node's access. For a live
+    import, serve the same image under the same name. If the message names a damaged range, its data is lost: overwrite
+    or discard it from a host.
   confirm: >-
     `ashlar backup status` shows the copy advancing.
+
+RESTORE_UNPINNED:
+  cause: A node cannot write the [pin](backups.md#restore) of a backup from which a volume is filled.
+  effect: The cluster that has made the backup may prune it. Blocks that are not copied by then are lost.
+  remedy: >-
+    Run `ashlar backup repository add` again with credentials that may write. Otherwise make sure that no cluster prunes
+    the backup until the volume is filled.
+  confirm: >-
+    `ashlar backup repository check REPOSITORY` succeeds on all nodes, or `ashlar backup status` no longer lists the volume.
 
 SCHEDULE_EMPTY:
   cause: All volumes of a schedule are deleted, or in the trash.
