@@ -308,7 +308,7 @@ final class BackupIT {
         // This cluster's own retention needs no pin.
         shell.run("ashlar backup restore pinned pinned --as own --wait");
 
-        shell.run("ashlar backup policy delete pinned");
+        shell.run("ashlar backup policy delete pinned --yes");
         assertThat(shell.tryTo("ashlar backup restore pinned pinned --as refused").errors())
                 .contains("cannot be pinned", "--unpinned");
         String request =
@@ -341,7 +341,7 @@ final class BackupIT {
                 "ashlar backup repository add hidden s3://versioned/a --endpoint $S3_URL --key-file key");
         shell.run("ashlar backup policy set hidden hidden --repository hidden --every 0 --wait");
         String series = shell.policy("hidden").path("series").asString();
-        shell.run("ashlar backup policy delete hidden");
+        shell.run("ashlar backup policy delete hidden --yes");
         assertThat(shell.run("ashlar backup delete hidden " + series + " --series --yes 2>&1"))
                 .contains("0 B freed", "lifecycle rule");
         assertThat(shell.run("ashlar backup repository check hidden")).contains("lifecycle rule");
