@@ -566,7 +566,7 @@ class HealthCodesTest extends ApiFixture {
                                             BackupChecks.unpinned(
                                                     new NodeId(1),
                                                     "db",
-                                                    "access is denied; allow it")),
+                                                    "access is denied; allow writes")),
                             List::of);
             case RESTORE_STALLED ->
                     local(
