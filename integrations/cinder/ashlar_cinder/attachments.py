@@ -42,7 +42,8 @@ class Attachments:
                 return True
             host = self._cluster.find_host(initiator)
             if host is not None:
-                self._cluster.unmap(reference(volume), host["name"])
+                # os-brick has removed the device, unless the host is down; the cluster ignores the report then.
+                self._cluster.unmap(reference(volume), host["name"], is_detached=True)
             self._candidates.pop((volume.id, initiator), None)
         return False
 

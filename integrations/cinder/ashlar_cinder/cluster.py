@@ -137,13 +137,17 @@ class Cluster:
         self._request("PUT", _path("hosts", host, "chap"), {"secret": secret})
 
     def map(self, volume: str, host: str) -> int:
-        """Map a volume and return its LUN, which is none that the host may still have a stale device for."""
-        return int(self._request("PUT", _path("hosts", host, "volumes", volume), {"avoidLunReuse": True})["lun"])
+        """Map a volume and return its LUN, which is none that the host may still have a stale device for.
 
-    def unmap(self, volume: str, host: str) -> None:
+        A host that lost the volume without detaching it sees it only once its old device is gone.
+        """
+        path = _path("hosts", host, "volumes", volume) + "?keepOut=true"
+        return int(self._request("PUT", path, {"avoidLunReuse": True})["lun"])
+
+    def unmap(self, volume: str, host: str, *, is_detached: bool = False) -> None:
         """Return when none of the host's I/O can reach the volume, also if the mapping was removed earlier."""
         with ignoring("not_found"):
-            self._request("DELETE", _path("hosts", host, "volumes", volume))
+            self._request("DELETE", _path("hosts", host, "volumes", volume) + ("?detached=true" if is_detached else ""))
 
     def unmap_all(self, volume: str) -> None:
         """Like ``unmap``, for all of the project's hosts."""

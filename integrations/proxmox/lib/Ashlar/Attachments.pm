@@ -61,6 +61,11 @@ sub _log_in ($status) {
     return $iscsi;
 }
 
+# Whether this host has a map or a disk of a volume, under any name or LUN.
+sub _has_device ($iscsi, $volume) {
+    return Ashlar::Device->new(iscsi => $iscsi, wwid => Ashlar::Device::wwid_of($volume->{identity}))->is_present;
+}
+
 # $status is the cluster's, as the API returns it.
 sub attach ($self, $status, $name, $snapshot) {
     my $lock = _lock();
@@ -68,7 +73,9 @@ sub attach ($self, $status, $name, $snapshot) {
     $self->_remove_stale($host);
     my $iscsi = _log_in($status);
 
-    my ($volume, $lun) = $self->{images}->map_to($host, $name, $snapshot);
+    my $known       = $self->{images}->find($name, $snapshot);
+    my $is_detached = $known && !_has_device($iscsi, $known);
+    my ($volume, $lun) = $self->{images}->map_to($host, $name, $snapshot, $is_detached);
     my $wwid = Ashlar::Device::wwid_of($volume->{identity});
     my $key  = _key($name, $snapshot);
     my (undef, undef, $former_wwid) = $self->_device($key);
@@ -85,28 +92,31 @@ sub attach ($self, $status, $name, $snapshot) {
 
 # Removes the device, and then this host's mapping. Dies if the device is in use.
 sub detach ($self, $name, $snapshot) {
-    my $lock = _lock();
-    $self->_detach(_key($name, $snapshot));
-    my $volume = $self->{images}->find($name, $snapshot) // return;
-    return $self->{images}->unmap_from(Ashlar::Iscsi::initiator(), $volume);
+    my $lock        = _lock();
+    my $is_detached = $self->_detach(_key($name, $snapshot));
+    my $volume      = $self->{images}->find($name, $snapshot) // return;
+    return $self->{images}->unmap_from(Ashlar::Iscsi::initiator(), $volume, $is_detached);
 }
 
 # Detaches a volume or a mapped snapshot here, and fences all other hosts from it. Those have a
 # mapping left after a crash, or after Proxmox has copied from the image.
 sub release ($self, $volume, $name, $snapshot = undef) {
-    {
+    my $is_detached = do {
         my $lock = _lock();
         $self->_detach(_key($name, $snapshot));
-    }
-    $self->{images}->unmap_from($_->{host}, $volume) for @{ $volume->{mappings} };
+    };
+    my $host = Ashlar::Iscsi::initiator();
+    $self->{images}->unmap_from($_->{host}, $volume, $is_detached && $_->{host} eq $host) for @{ $volume->{mappings} };
     return;
 }
 
+# Returns whether it has removed a device.
 sub _detach ($self, $key) {
     my ($device) = $self->_device($key) or return;
     $device->detach
         or die "$key is in use on this host; 'lsblk " . $device->path . "' and 'fuser -v' show by what\n";
-    return $self->_forget($key);
+    $self->_forget($key);
+    return 1;
 }
 
 sub _forget ($self, $key) {

@@ -63,6 +63,11 @@ sub _paths ($self) {
     return grep { $_->{wwid} eq $self->{wwid} } $self->{iscsi}->disks;
 }
 
+sub is_present ($self) {
+    my @paths = $self->_paths;
+    return defined $self->_map || @paths > 0;
+}
+
 # Scans the sessions that are up and have no disk at the LUN. Returns how many there were.
 sub add_paths ($self, $disks = [ $self->{iscsi}->disks ], $sessions = [ $self->{iscsi}->sessions ]) {
     my %covered = map  { $_->{host} => 1 } grep { $_->{lun} == $self->{lun} } @{$disks};

@@ -194,19 +194,22 @@ sub luns ($self, $host) {
 }
 
 # Returns the mapped volume and its LUN. The mapping is not exclusive: a live migration needs two.
-sub map_to ($self, $host, $name, $snapshot) {
+# $is_detached says that the host has no device of the volume.
+sub map_to ($self, $host, $name, $snapshot, $is_detached) {
     my (undef, undef, $is_template) = parse_name($name);
     my %request = (avoidLunReuse => \1, readOnly => $is_template || defined $snapshot ? \1 : \0);
-    $self->{api}->change('PUT', route('hosts', $host, 'volumes', $self->volume_name($name, $snapshot)), \%request);
+    my $path    = route('hosts', $host, 'volumes', $self->volume_name($name, $snapshot));
+    $self->{api}->change('PUT', $path . ($is_detached ? '?assumeDetached=true' : q{}), \%request);
     my $volume  = $self->get($name, $snapshot);
     my $mapping = first { $_->{host} eq $host } @{ $volume->{mappings} };
     die "$name was unmapped during its activation; try again\n" if !$mapping;
     return ($volume, integer($mapping->{lun}));
 }
 
-# Returns once the host is fenced from the volume.
-sub unmap_from ($self, $host, $volume) {
-    return $self->{api}->remove(route('hosts', $host, 'volumes', _id($volume)));
+# Returns once the host is fenced from the volume. If it has removed its device, its LUN is free.
+sub unmap_from ($self, $host, $volume, $is_detached) {
+    my $path = route('hosts', $host, 'volumes', _id($volume));
+    return $self->{api}->remove($path . ($is_detached ? '?assumeDetached=true' : q{}));
 }
 
 # Returns the snapshots of a volume that are mapped, by snapshot name.

@@ -27,7 +27,7 @@ info:
     of this document increases; ignore unknown fields. Changes with unknown fields or query
     parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
     body.
-  version: 1.12.0
+  version: 1.13.0
   x-ashlar-release: 0.7.0
   license:
     name: Apache License 2.0
@@ -813,7 +813,7 @@ paths:
         '200': {description: Volumes, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Volume'}}}}}
         default: {$ref: '#/components/responses/Failure'}
     post:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: createVolume
       x-ashlar-handler: {call: storage.volumes.createOrFind}
       tags: [volumes]
@@ -866,7 +866,7 @@ paths:
         '200': {description: The updated volume, content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
         default: {$ref: '#/components/responses/Failure'}
     delete:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {name: now, in: query, description: Bypass the trash, schema: {type: boolean}}, {name: defer, in: query, description: 'Delete it permanently even if it has snapshots or clones; they stay usable, and its name is free', schema: {type: boolean}}, {name: ifUnmapped, in: query, description: Fail with in_use if the volume has a mapping, schema: {type: boolean}}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {name: now, in: query, description: Bypass the trash, schema: {type: boolean}}, {name: defer, in: query, description: 'Delete it permanently even if it has snapshots or clones; they stay usable, and its name is free', schema: {type: boolean}}, {name: ifUnmapped, in: query, description: Fail with in_use if the volume has a mapping, schema: {type: boolean}}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: deleteVolume
       x-ashlar-handler: {call: storage.volumes.delete}
       tags: [volumes]
@@ -982,7 +982,7 @@ paths:
   /v1/trash/{volume}/restore:
     parameters: [{$ref: '#/components/parameters/TrashedVolume'}]
     post:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: restoreVolume
       x-ashlar-handler: {call: storage.trash.restore}
       tags: [volumes]
@@ -1037,7 +1037,7 @@ paths:
   /v1/volumes/{volume}/any-host:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     put:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: mapVolumeToEveryHost
       x-ashlar-handler: {call: storage.hosts.mapToEvery}
       tags: [hosts]
@@ -1052,7 +1052,7 @@ paths:
         '200': {description: The mapping, content: {application/json: {schema: {$ref: '#/components/schemas/GroupMapping'}}}}
         default: {$ref: '#/components/responses/Failure'}
     delete:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: unmapVolumeFromEveryHost
       x-ashlar-handler: {call: storage.hosts.unmapFromEvery}
       tags: [hosts]
@@ -1675,7 +1675,7 @@ paths:
         '200': {description: Volumes, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Fill'}}}}}
         default: {$ref: '#/components/responses/Failure'}
     post:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: restoreBackup
       x-ashlar-handler: {call: backup.restores.restore}
       tags: [backups]
@@ -1692,7 +1692,7 @@ paths:
         default: {$ref: '#/components/responses/Failure'}
   /v1/live-imports:
     post:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: importLive
       x-ashlar-handler: {call: backup.restores.importLive}
       tags: [backups]
@@ -1848,7 +1848,7 @@ paths:
   /v1/volumes/{volume}/clone:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     post:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: cloneVolumeDirectly
       x-ashlar-handler: {call: storage.clones.clone}
       tags: [snapshots]
@@ -1867,7 +1867,7 @@ paths:
   /v1/volumes/{volume}/snapshots/{snapshot}/rollback:
     parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
     post:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: rollBack
       x-ashlar-handler: {call: storage.snapshots.rollBack}
       tags: [snapshots]
@@ -1885,7 +1885,7 @@ paths:
   /v1/volumes/{volume}/rewind:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     post:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: rewind
       x-ashlar-handler: {call: storage.snapshots.rewind}
       tags: [snapshots]
@@ -1907,7 +1907,7 @@ paths:
   /v1/volumes/{volume}/snapshots/{snapshot}/clone:
     parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
     post:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: cloneVolume
       x-ashlar-handler: {call: storage.clones.clone}
       tags: [snapshots]
@@ -1925,7 +1925,7 @@ paths:
   /v1/volumes/{volume}/import:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     post:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: beginImport
       x-ashlar-handler: {call: storage.imports.begin}
       tags: [snapshots]
@@ -2053,7 +2053,7 @@ paths:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
         default: {$ref: '#/components/responses/Failure'}
     delete:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: deleteHost
       x-ashlar-handler: {call: storage.hosts.delete}
       tags: [hosts]
@@ -2167,7 +2167,7 @@ paths:
       - {$ref: '#/components/parameters/Host'}
       - {name: nqn, in: path, required: true, description: The host's NVMe qualified name (NQN), schema: {type: string}}
     put:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: addNqn
       x-ashlar-handler: {call: storage.hosts.addNqn}
       tags: [hosts]
@@ -2183,7 +2183,7 @@ paths:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
         default: {$ref: '#/components/responses/Failure'}
     delete:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: removeNqn
       x-ashlar-handler: {call: storage.hosts.removeNqn}
       tags: [hosts]
@@ -2308,17 +2308,6 @@ paths:
       responses:
         '200': {description: This node's paths, content: {application/json: {schema: {$ref: '#/components/schemas/HostPaths'}}}}
         default: {$ref: '#/components/responses/Failure'}
-  /v1/local/recent-initiators:
-    get:
-      operationId: listRecentInitiators
-      x-ashlar-handler: {call: storage.luns.local}
-      tags: [hosts]
-      summary: The iSCSI initiators that have a session with this node, or have just lost one. For use by other nodes.
-      x-ashlar-role: viewer
-      x-ashlar-verbs: []
-      responses:
-        '200': {description: The initiators, content: {application/json: {schema: {$ref: '#/components/schemas/RecentInitiators'}}}}
-        default: {$ref: '#/components/responses/Failure'}
   /v1/mappings:
     get:
       operationId: listMappings
@@ -2366,7 +2355,7 @@ paths:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
         default: {$ref: '#/components/responses/Failure'}
     delete:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: unfenceHost
       x-ashlar-handler: {call: storage.hosts.unfence}
       tags: [hosts]
@@ -2381,7 +2370,7 @@ paths:
   /v1/hosts/{host}/volumes/{volume}:
     parameters: [{$ref: '#/components/parameters/Host'}, {$ref: '#/components/parameters/Volume'}]
     put:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}, {$ref: '#/components/parameters/KeepOut'}]
       operationId: mapVolume
       x-ashlar-handler: {call: storage.hosts.map}
       tags: [hosts]
@@ -2398,7 +2387,7 @@ paths:
         '200': {description: The mapping, content: {application/json: {schema: {$ref: '#/components/schemas/Mapping'}}}}
         default: {$ref: '#/components/responses/Failure'}
     delete:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}, {$ref: '#/components/parameters/Detached'}]
       operationId: unmapVolume
       x-ashlar-handler: {call: storage.hosts.unmap}
       tags: [hosts]
@@ -2472,7 +2461,7 @@ paths:
   /v1/host-groups/{group}/hosts/{host}:
     parameters: [{$ref: '#/components/parameters/HostGroup'}, {$ref: '#/components/parameters/Host'}]
     put:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: joinHostGroup
       x-ashlar-handler: {call: storage.hostGroups.add}
       tags: [hosts]
@@ -2488,7 +2477,7 @@ paths:
         '200': {description: The group, content: {application/json: {schema: {$ref: '#/components/schemas/HostGroup'}}}}
         default: {$ref: '#/components/responses/Failure'}
     delete:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: leaveHostGroup
       x-ashlar-handler: {call: storage.hostGroups.remove}
       tags: [hosts]
@@ -2503,7 +2492,7 @@ paths:
   /v1/host-groups/{group}/volumes/{volume}:
     parameters: [{$ref: '#/components/parameters/HostGroup'}, {$ref: '#/components/parameters/Volume'}]
     put:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: mapVolumeToGroup
       x-ashlar-handler: {call: storage.hostGroups.map}
       tags: [hosts]
@@ -2517,7 +2506,7 @@ paths:
         '200': {description: The mapping, content: {application/json: {schema: {$ref: '#/components/schemas/GroupMapping'}}}}
         default: {$ref: '#/components/responses/Failure'}
     delete:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: unmapVolumeFromGroup
       x-ashlar-handler: {call: storage.hostGroups.unmap}
       tags: [hosts]
@@ -2718,7 +2707,7 @@ paths:
         default: {$ref: '#/components/responses/Failure'}
   /v1/recovery/release:
     post:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: releaseVolumes
       x-ashlar-handler: {call: cluster.recovery.release}
       tags: [recovery]
@@ -3379,6 +3368,31 @@ components:
       description: >-
         If true, the change may reduce the protection of data. Otherwise such a change fails with
         `reduces_protection` (409), whose message names what it would drop.
+      schema: {type: boolean}
+    AssumeDetached:
+      name: assumeDetached
+      x-ashlar-common: true
+      in: query
+      description: >-
+        If true, hosts are taken to have dropped their devices, queues and caches of the volumes that
+        this change concerns. Otherwise a change that would expose other contents to them fails with
+        `stale_view`.
+      schema: {type: boolean}
+    Detached:
+      name: detached
+      x-ashlar-common: true
+      in: query
+      description: >-
+        Reports that the host has removed its device, which frees the LUN. It is ignored for a host
+        that is not connected.
+      schema: {type: boolean}
+    KeepOut:
+      name: keepOut
+      x-ashlar-common: true
+      in: query
+      description: >-
+        If true, the mapping is made even if the host has a stale view of the volume. The host sees
+        the volume once it has dropped that view.
       schema: {type: boolean}
     Limit:
       name: limit
@@ -4488,10 +4502,6 @@ components:
         volume: {type: integer, format: int64}
         layer: {type: integer, format: int64}
         own: {type: integer, format: int64}
-    RecentInitiators:
-      type: object
-      properties:
-        names: {type: [array, 'null'], items: {type: string}, description: 'Absent if the node cannot tell, as after a restart'}
     SpacePart:
       type: object
       required: [bytes]

@@ -19,7 +19,6 @@ import io.ashlar.control.snapshots.ImportOperations;
 import io.ashlar.control.snapshots.ScheduleOperations;
 import io.ashlar.control.snapshots.SnapshotOperations;
 import io.ashlar.control.volumes.DurabilityOperations;
-import io.ashlar.control.volumes.LunReview;
 import io.ashlar.control.volumes.OwnerOperations;
 import io.ashlar.control.volumes.QosOperations;
 import io.ashlar.control.volumes.ResizeOperations;
@@ -35,7 +34,6 @@ public final class StorageFeatures {
     public final VolumeOperations volumes;
     public final TrashOperations trash;
     public final UsageOperations usage;
-    public final LunReview luns;
     public final QosOperations qos;
     public final DurabilityOperations durability;
     public final ResizeOperations resizes;
@@ -58,9 +56,8 @@ public final class StorageFeatures {
             Barriers barriers,
             TransferThrottle throttle) {
 
-        luns = new LunReview(control, local.id(), local.status(), peers);
         usage = new UsageOperations(control, local.id(), local.devices(), peers);
-        var unmapping = new Unmapping(control, local.snapshots(), local.fencing(), luns);
+        var unmapping = new Unmapping(control, local.snapshots(), local.fencing());
         contents = new SnapshotContents(control, local.groups(), throttle);
         owners = new OwnerOperations(control, local.id(), local.clock(), local.moves(), peers);
         volumes = new VolumeOperations(control, cluster, owners, keys, unmapping);

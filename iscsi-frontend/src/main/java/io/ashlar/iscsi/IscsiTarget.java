@@ -2,7 +2,6 @@ package io.ashlar.iscsi;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.crypt.Nonces;
-import io.ashlar.common.time.Scheduler;
 import io.ashlar.common.time.WallClock;
 import io.ashlar.iscsi.login.LoginLimits;
 import io.ashlar.iscsi.rules.SessionRules;
@@ -16,8 +15,6 @@ import io.ashlar.volume.memory.MemoryBudget;
 import io.ashlar.volume.transport.TransportLoops;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 
 /**
  * A node's iSCSI target, serving the volumes of a {@link VolumeService}. Safe for use by any
@@ -76,7 +73,7 @@ public final class IscsiTarget implements AutoCloseable {
                                 OUTSTANDING_R2T_MAX,
                                 TEXT_BYTES_MAX,
                                 LOGIN_REQUESTS_MAX),
-                        new SessionRegistry(Scheduler.SYSTEM),
+                        new SessionRegistry(),
                         budget,
                         Nonces.system(),
                         WallClock.system(),
@@ -103,14 +100,6 @@ public final class IscsiTarget implements AutoCloseable {
         return target.sessions().identities().stream()
                 .map(login -> new AssociationId(login.initiatorName(), login.initiatorPort(), node))
                 .toList();
-    }
-
-    /**
-     * The initiators that have a session, or have lost one within ten minutes; empty if that is not
-     * known.
-     */
-    public Optional<Set<String>> recentInitiators() {
-        return target.sessions().recentInitiators();
     }
 
     /**

@@ -48,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -62,6 +63,10 @@ import java.util.function.Consumer;
  * turn after they were submitted, or after a delay.
  */
 public final class RamVolumeService implements VolumeService {
+    public final AtomicLong logouts = new AtomicLong();
+    public final Set<VolumeId> uses = ConcurrentHashMap.newKeySet();
+    public final Set<Long> unknownUnits = ConcurrentHashMap.newKeySet();
+
     private static final int PAGE_BYTES = 16 * 1024;
     private static final NodeId NODE = new NodeId(1);
 
@@ -686,6 +691,23 @@ public final class RamVolumeService implements VolumeService {
             assert shard.isCurrent();
             leave(this);
             shard.execute(() -> fence(done));
+        }
+
+        @Override
+        public void logOut(Runnable done) {
+            logouts.incrementAndGet();
+            close(done);
+        }
+
+        @Override
+        public void use(VolumeId volume, Consumer<Optional<IoError>> done) {
+            uses.add(volume);
+            done.accept(Optional.empty());
+        }
+
+        @Override
+        public void onUnknownUnit(long address) {
+            unknownUnits.add(address);
         }
 
         private void fence(Runnable done) {

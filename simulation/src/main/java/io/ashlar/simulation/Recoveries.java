@@ -78,8 +78,10 @@ record Recoveries(SimulatedCluster cluster) {
         opened.forEach(replicas -> replicas.adopt(state));
         if (state.recovery().isOpen()) {
             cluster.submit(
-                    new ClusterCommand.ReleaseVolumes(
-                            List.copyOf(state.recovery().held().keySet())));
+                    cluster.log()
+                            .assumingDetached(
+                                    new ClusterCommand.ReleaseVolumes(
+                                            List.copyOf(state.recovery().held().keySet()))));
             world.after(
                     world.random().between(0, OPEN_NANOS_MAX),
                     () -> cluster.submit(new ClusterCommand.FinishRecovery()));

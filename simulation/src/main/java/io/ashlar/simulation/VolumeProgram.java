@@ -93,7 +93,7 @@ public final class VolumeProgram implements NodeProgram {
                         service,
                         SESSION_LIMITS,
                         LOGIN_LIMITS,
-                        new SessionRegistry(() -> 0),
+                        new SessionRegistry(),
                         new MemoryBudget(SESSIONS_BYTES_MAX),
                         byte[]::new, // no host here has a secret
                         () -> 0, // no simulated host queries the time

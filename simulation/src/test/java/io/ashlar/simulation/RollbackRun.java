@@ -318,8 +318,10 @@ final class RollbackRun {
 
     void releaseVolumes() {
         cluster.submit(
-                new ClusterCommand.ReleaseVolumes(
-                        List.copyOf(cluster.newest().recovery().held().keySet())));
+                cluster.log()
+                        .assumingDetached(
+                                new ClusterCommand.ReleaseVolumes(
+                                        List.copyOf(cluster.newest().recovery().held().keySet()))));
         cluster.submit(new ClusterCommand.FinishRecovery());
     }
 

@@ -90,4 +90,27 @@ public interface Association extends HostConnections {
      * once the admitted ones have completed.
      */
     void close(Runnable done);
+
+    /**
+     * Like {@link #close}, after the host has ended its session of its own accord. That is evidence
+     * that it has dropped its devices (docs/protocol.md, "Stale views").
+     */
+    default void logOut(Runnable done) {
+        close(done);
+    }
+
+    /**
+     * Records that the host has a device for a volume, before it has sent any I/O.
+     *
+     * @param done called once; empty if the use is recorded
+     */
+    default void use(VolumeId volume, Consumer<Optional<IoError>> done) {
+        done.accept(Optional.empty());
+    }
+
+    /** Reports a command to a LUN or namespace id at which the host sees no volume. Thread-safe. */
+    default void onUnknownUnit(long address) {}
+
+    /** Reports a command that did not arrive on one of this association's connections. */
+    default void onHeard() {}
 }

@@ -202,13 +202,14 @@ public final class ScratchVolume implements AutoCloseable {
 
     private void deleteVolume(long deadline) {
         try {
-            delete(Api.deleteVolume(name, true, false, false), deadline);
+            // The initiator has ended without a logout, so its LUN would stay taken.
+            delete(Api.deleteVolume(name, true, false, false).assumeDetached(true), deadline);
         } catch (CliException e) {
             if (!e.isFinalRefusal()) {
                 throw e;
             }
             // The cluster lock keeps deleted volumes in the trash.
-            delete(Api.deleteVolume(name, false, false, false), deadline);
+            delete(Api.deleteVolume(name, false, false, false).assumeDetached(true), deadline);
             warnings.accept("volume %s is in the trash: %s".formatted(name, e.getMessage()));
         }
     }

@@ -6,6 +6,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.StaleViewOption;
 import io.ashlar.cli.common.SecretFile;
 import io.ashlar.cli.text.StatusText;
 import io.ashlar.cli.text.Table;
@@ -277,10 +278,11 @@ public final class HostCommand {
             @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host,
             @Parameters(paramLabel = "NQN", description = "Its NVMe qualified name.") String nqn,
             @Option(names = "--remove", description = "Remove the NQN.") boolean remove,
-            @Mixin Force force) {
+            @Mixin Force force,
+            @Mixin StaleViewOption staleViews) {
         var call = remove ? Api.removeNqn(host, nqn) : Api.addNqn(host, nqn, force.isForced);
         connection.print(
-                change(connection, call),
+                change(connection, staleViews.applyTo(call)),
                 () -> "host " + host + " is " + (remove ? "not " : "") + nqn + " with NVMe\n");
     }
 
@@ -330,17 +332,20 @@ public final class HostCommand {
     @Command(name = "unfence", description = "Give a fenced host access to its volumes again.")
     void unfence(
             @Mixin Connection connection,
-            @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
-        connection.print(Api.unfenceHost(host), "host " + host + " is unfenced\n");
+            @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host,
+            @Mixin StaleViewOption staleViews) {
+        connection.print(
+                staleViews.applyTo(Api.unfenceHost(host)), "host " + host + " is unfenced\n");
     }
 
     @Command(name = "delete", description = "Delete a host that has no mappings, and its secrets.")
     void delete(
             @Mixin ConfirmingConnection connection,
-            @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
+            @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host,
+            @Mixin StaleViewOption staleViews) {
         connection.change(
                 Action.of("delete host " + host + " and its secrets"),
-                Api.deleteHost(host),
+                staleViews.applyTo(Api.deleteHost(host)),
                 "host " + host + " deleted\n");
     }
 }

@@ -5,6 +5,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.StaleViewOption;
 import io.ashlar.cli.text.HostGroupText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,8 +50,9 @@ public final class HostGroupCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "GROUP", description = "The group.") String group,
             @Parameters(paramLabel = "HOST", description = "The host's initiator name.")
-                    String host) {
-        var reply = connection.send(Api.joinHostGroup(group, host));
+                    String host,
+            @Mixin StaleViewOption staleViews) {
+        var reply = connection.send(staleViews.applyTo(Api.joinHostGroup(group, host)));
         connection.print(reply, _ -> host + " is in host group " + group + "\n");
         connection.warn(reply.value().notes());
     }
@@ -62,10 +64,11 @@ public final class HostGroupCommand {
             @Mixin ConfirmingConnection connection,
             @Parameters(paramLabel = "GROUP", description = "The group.") String group,
             @Parameters(paramLabel = "HOST", description = "The host's initiator name.")
-                    String host) {
+                    String host,
+            @Mixin StaleViewOption staleViews) {
         connection.change(
                 Action.of("take from host " + host + " what it sees by group " + group),
-                Api.leaveHostGroup(group, host),
+                staleViews.applyTo(Api.leaveHostGroup(group, host)),
                 host + " is not in host group " + group + " any more\n");
     }
 

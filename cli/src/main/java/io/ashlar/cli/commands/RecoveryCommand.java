@@ -6,6 +6,7 @@ import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.StaleViewOption;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.setup.RecoveryStartCommand;
 import io.ashlar.cli.setup.SurveyCommand;
@@ -73,12 +74,13 @@ public final class RecoveryCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "VOLUME", arity = "0..*", description = "The volumes' names.")
                     @Nullable List<String> volumes,
-            @Option(names = "--all", description = "Release all held volumes.") boolean all) {
+            @Option(names = "--all", description = "Release all held volumes.") boolean all,
+            @Mixin StaleViewOption staleViews) {
         if (all == (volumes != null)) {
             throw connection.usage("name the volumes, or give --all");
         }
         connection.print(
-                Api.releaseVolumes(new Schemas.ReleaseVolumes(volumes, all)),
+                staleViews.applyTo(Api.releaseVolumes(new Schemas.ReleaseVolumes(volumes, all))),
                 RecoveryCommand::text);
     }
 

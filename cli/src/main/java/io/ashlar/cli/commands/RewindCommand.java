@@ -4,6 +4,7 @@ import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ConfirmingConnection;
+import io.ashlar.cli.client.StaleViewOption;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -23,8 +24,7 @@ import picocli.CommandLine.Parameters;
             "Roll a volume back to a point in time, as closely as its snapshots allow.",
             "Uses the newest snapshot at or before that time; 'ashlar snapshot schedule' ensures"
                     + " that there is one. The current contents are kept in a new snapshot.",
-            "Unmount the volume first: a host that has it mounted does not expect its contents to"
-                    + " change."
+            "It is refused while a host that has used the volume is connected, or has lost its session."
         })
 final class RewindCommand implements Runnable {
     /** UTC unless the text has an offset. */
@@ -39,6 +39,7 @@ final class RewindCommand implements Runnable {
                     .toFormatter(Locale.ROOT);
 
     @Mixin private ConfirmingConnection connection;
+    @Mixin private StaleViewOption staleViews;
 
     @Parameters(paramLabel = "NAME", description = "The volume.")
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -58,12 +59,8 @@ final class RewindCommand implements Runnable {
         Instant time = time();
         connection.change(
                 Action.deleting(
-                        "roll volume "
-                                + name
-                                + " back to its newest snapshot up to "
-                                + time
-                                + ", even if hosts are using it"),
-                Api.rewind(name, new Schemas.Rewind(time.toString())),
+                        "roll volume " + name + " back to its newest snapshot up to " + time),
+                staleViews.applyTo(Api.rewind(name, new Schemas.Rewind(time.toString()))),
                 done ->
                         "volume "
                                 + name

@@ -8,6 +8,7 @@ import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.client.ReducingConnection;
 import io.ashlar.cli.client.RetryingClient;
 import io.ashlar.cli.client.SnapshotName;
+import io.ashlar.cli.client.StaleViewOption;
 import io.ashlar.cli.space.SpaceSum;
 import io.ashlar.cli.space.UsageFigures;
 import io.ashlar.cli.text.ExtentText;
@@ -270,8 +271,7 @@ public final class SnapshotCommand {
             description = {
                 "Roll a volume back to a snapshot. Its current contents are kept in a new"
                         + " snapshot.",
-                "Unmount the volume first: a host that has it mounted does not expect its"
-                        + " contents to change."
+                "It is refused while a host that has used the volume is connected, or has lost its session."
             })
     void rollback(
             @Mixin ConfirmingConnection connection,
@@ -287,19 +287,20 @@ public final class SnapshotCommand {
             @Option(
                             names = "--discard",
                             description = "Discard the current contents instead of keeping them.")
-                    boolean discard) {
+                    boolean discard,
+            @Mixin StaleViewOption staleViews) {
         connection.change(
                 Action.deleting(
                         "roll volume "
                                 + which.volume()
                                 + " back to snapshot "
                                 + which.name()
-                                + (discard ? " and discard its contents" : "")
-                                + ", even if hosts are using it"),
-                Api.rollBack(
-                        which.volume(),
-                        which.name(),
-                        new Schemas.RollBack(keep, discard ? true : null)),
+                                + (discard ? " and discard its contents" : "")),
+                staleViews.applyTo(
+                        Api.rollBack(
+                                which.volume(),
+                                which.name(),
+                                new Schemas.RollBack(keep, discard ? true : null))),
                 snapshot ->
                         "volume "
                                 + which.volume()

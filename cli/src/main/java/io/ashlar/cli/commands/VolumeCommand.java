@@ -10,6 +10,7 @@ import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.client.ReducingConnection;
 import io.ashlar.cli.client.Reply;
 import io.ashlar.cli.client.SnapshotName;
+import io.ashlar.cli.client.StaleViewOption;
 import io.ashlar.cli.export.ExportCommand;
 import io.ashlar.cli.libvirt.LibvirtOptions;
 import io.ashlar.cli.space.SpaceSum;
@@ -92,7 +93,8 @@ public final class VolumeCommand {
                                             + " have it in memory, to be fsynced at the host's"
                                             + " next flush.")
                     @Nullable String durability,
-            @Mixin LabelOptions labels) {
+            @Mixin LabelOptions labels,
+            @Mixin StaleViewOption staleViews) {
         if (lun != null && !anyHost) {
             throw connection.usage("--lun requires --any-host; or use 'ashlar volume map'");
         }
@@ -112,7 +114,7 @@ public final class VolumeCommand {
                         labels.existOk());
         print(
                 connection,
-                connection.send(Api.createVolume(request)),
+                connection.send(staleViews.applyTo(Api.createVolume(request))),
                 made -> "volume " + name + " created" + seenBy(made));
     }
 
@@ -161,7 +163,8 @@ public final class VolumeCommand {
                             paramLabel = "SIZE",
                             description = "Its size; default: that of the source.")
                     @Nullable String size,
-            @Mixin LabelOptions labels) {
+            @Mixin LabelOptions labels,
+            @Mixin StaleViewOption staleViews) {
         if (lun != null && !anyHost) {
             throw connection.usage("--lun requires --any-host; or use 'ashlar volume map'");
         }
@@ -174,7 +177,7 @@ public final class VolumeCommand {
                         null,
                         labels.labels(connection),
                         labels.existOk());
-        var reply = connection.send(cloning(connection, which, request));
+        var reply = connection.send(staleViews.applyTo(cloning(connection, which, request)));
         if (flatten) {
             connection.send(Api.startJob(flattened(name)));
         }
@@ -427,7 +430,8 @@ public final class VolumeCommand {
                             names = "--defer",
                             description =
                                     "Delete it permanently even if it has snapshots or clones; they stay usable.")
-                    boolean defer) {
+                    boolean defer,
+            @Mixin StaleViewOption staleViews) {
         boolean isFinal =
                 now || defer || (connection.confirmation().showsAction() && !hasTrash(connection));
         connection.change(
@@ -438,7 +442,7 @@ public final class VolumeCommand {
                                 + (connection.confirmation().showsAction()
                                         ? seenBy(connection, name)
                                         : "")),
-                Api.deleteVolume(name, now, defer, ifUnmapped),
+                staleViews.applyTo(Api.deleteVolume(name, now, defer, ifUnmapped)),
                 "volume " + name + " deleted\n");
     }
 
@@ -486,10 +490,13 @@ public final class VolumeCommand {
                             names = "--as",
                             paramLabel = "NAME",
                             description = "A new name, if its own is taken.")
-                    @Nullable String name) {
+                    @Nullable String name,
+            @Mixin StaleViewOption staleViews) {
         print(
                 connection,
-                connection.send(Api.restoreVolume(volume, new Schemas.RestoreVolume(name))),
+                connection.send(
+                        staleViews.applyTo(
+                                Api.restoreVolume(volume, new Schemas.RestoreVolume(name)))),
                 restored -> {
                     String seenBy = VolumeText.seenBy(restored);
                     return "volume "
@@ -657,7 +664,8 @@ public final class VolumeCommand {
                             description =
                                     "LUN; default: the lowest free one for which no host may have a stale device.")
                     @Nullable Integer lun,
-            @Mixin MappingOptions options) {
+            @Mixin MappingOptions options,
+            @Mixin StaleViewOption staleViews) {
         String viewer = viewer(connection, host, group, anyHost);
         var request = options.request(lun);
         Call<?> call =
@@ -666,7 +674,7 @@ public final class VolumeCommand {
                         : group != null
                                 ? Api.mapVolumeToGroup(group, name, request)
                                 : Api.mapVolumeToEveryHost(name, request);
-        JsonNode mapping = connection.send(call).json();
+        JsonNode mapping = connection.send(staleViews.applyTo(call)).json();
         String sees = group != null ? " see " : " sees ";
         connection.print(
                 mapping,
@@ -692,15 +700,17 @@ public final class VolumeCommand {
             @Option(
                             names = "--any-host",
                             description = "Every host, if the volume is mapped to every host.")
-                    boolean anyHost) {
+                    boolean anyHost,
+            @Mixin StaleViewOption staleViews) {
         String viewer = viewer(connection, host, group, anyHost);
         connection.change(
                 Action.of("take volume " + name + " away from " + viewer),
-                host != null
-                        ? Api.unmapVolume(host, name)
-                        : group != null
-                                ? Api.unmapVolumeFromGroup(group, name)
-                                : Api.unmapVolumeFromEveryHost(name),
+                staleViews.applyTo(
+                        host != null
+                                ? Api.unmapVolume(host, name)
+                                : group != null
+                                        ? Api.unmapVolumeFromGroup(group, name)
+                                        : Api.unmapVolumeFromEveryHost(name)),
                 viewer + (group != null ? " do" : " does") + " not see " + name + " any more\n");
     }
 

@@ -5,6 +5,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.StaleViewOption;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.image.VhdFooter;
 import io.ashlar.cli.text.Progress;
@@ -62,6 +63,7 @@ final class Import {
             boolean isZeroRest,
             @Nullable String disk,
             boolean isAllDisks,
+            StaleViewOption staleViews,
             TypedCommand typed) {
         /** Whether the input is raw data, even if it looks like an image or a stream. */
         boolean isPlain() {
@@ -88,7 +90,7 @@ final class Import {
         this.err = err;
         this.confirmation = confirmation;
         this.wanted = wanted;
-        this.target = new ImportTarget(client, err, wanted.volume());
+        this.target = new ImportTarget(client, err, wanted.volume(), wanted.staleViews());
     }
 
     Result fromFile(Path file) {

@@ -5,6 +5,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.ConfirmingConnection;
+import io.ashlar.cli.client.StaleViewOption;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.ByteSize;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ public final class ImportCommand implements Runnable {
     @Spec private CommandSpec spec;
 
     @Mixin private ConfirmingConnection connection;
+    @Mixin private StaleViewOption staleViews;
 
     @Parameters(
             index = "0",
@@ -142,6 +144,7 @@ public final class ImportCommand implements Runnable {
                         zeroRest,
                         disk,
                         allDisks,
+                        staleViews,
                         typed);
         var job =
                 new Import(

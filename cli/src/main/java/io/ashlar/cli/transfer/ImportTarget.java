@@ -5,6 +5,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Action;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.RetryingClient;
+import io.ashlar.cli.client.StaleViewOption;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.Progress;
 import io.ashlar.common.PrintableText;
@@ -17,7 +18,8 @@ import java.util.UUID;
 import tools.jackson.databind.JsonNode;
 
 /** The API calls that begin, finish and cancel the import into one volume. */
-record ImportTarget(ClusterClient client, PrintWriter err, String volume) {
+record ImportTarget(
+        ClusterClient client, PrintWriter err, String volume, StaleViewOption staleViews) {
 
     static long wholeBlocks(long bytes) {
         return Math.ceilDiv(bytes, Sizes.BLOCK_BYTES) * Sizes.BLOCK_BYTES;
@@ -52,7 +54,8 @@ record ImportTarget(ClusterClient client, PrintWriter err, String volume) {
 
     /** A dry run: checks the start of the import, not its data. */
     Import.Result tried(Schemas.BeginImport request) {
-        JsonNode answer = client.send(Api.beginImport(volume, request).dryRun()).json();
+        JsonNode answer =
+                client.send(staleViews.applyTo(Api.beginImport(volume, request)).dryRun()).json();
         String what =
                 request.base() == null
                         ? "make volume " + volume
@@ -65,7 +68,7 @@ record ImportTarget(ClusterClient client, PrintWriter err, String volume) {
 
     /** Repeats the request until the volume is ready; an increment's base is compared first. */
     Schemas.Import begin(Schemas.BeginImport request) {
-        Schemas.Import begun = client.call(Api.beginImport(volume, request));
+        Schemas.Import begun = client.call(staleViews.applyTo(Api.beginImport(volume, request)));
         Objects.requireNonNullElse(begun.notes(), List.<String>of())
                 .forEach(note -> err.println("ashlar: warning: " + PrintableText.escape(note)));
         while (!begun.isReady()) {

@@ -201,7 +201,7 @@ final class OvaImport {
 
     private ImportTarget target(OvfDescriptor.Disk disk) {
         String suffix = wanted.isAllDisks() ? "-" + disk.number() : "";
-        return new ImportTarget(client, err, wanted.volume() + suffix);
+        return new ImportTarget(client, err, wanted.volume() + suffix, wanted.staleViews());
     }
 
     private Schemas.BeginImport request(OvfDescriptor.Disk disk, long bytes) {

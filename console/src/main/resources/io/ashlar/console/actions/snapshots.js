@@ -108,7 +108,7 @@ export function deleteSnapshot({ volume, name, created, ownBytes }) {
 
 /** @param {Snapshot} snapshot */
 export async function rollBack({ volume, name, created }) {
-  const hosts = await connectedHostsNotice([volume], "A mounted file system would be corrupted. Unmount it first.");
+  const hosts = await connectedHostsNotice([volume], "Unmount the volume there first.");
   openConfirmation({
     verb: "Roll back",
     subject: `${volume} to ${name}`,

@@ -87,6 +87,20 @@ export class IdempotencyKeys {
   }
 }
 
+/** @type {Record<string, { parameter: string, label: string, remedy: (given: string) => string } | undefined>} by the code of a refusal */
+const OVERRIDES = {
+  reduces_protection: {
+    parameter: "reduceProtection",
+    label: "Reduce the protection",
+    remedy: () => "if that is intended, confirm it in the form",
+  },
+  stale_view: {
+    parameter: "assumeDetached",
+    label: "The hosts have detached the volume",
+    remedy: (given) => given.replace("repeat this with --assume-detached", "confirm that in the form"),
+  },
+};
+
 class Form {
   #definition;
   #dialog = newDialog();
@@ -94,8 +108,8 @@ class Form {
   /** @type {ApiError | undefined} */
   #error;
   #keys = new IdempotencyKeys();
-  /** @type {string | undefined} the change, as JSON, of which the cluster has said what protection it drops */
-  #reducing;
+  /** @type {{ change: string, parameter: string, label: string } | undefined} the refused change, as JSON, and its override */
+  #refused;
 
   /** @param {FormDefinition} definition */
   constructor(definition) {
@@ -113,7 +127,7 @@ class Form {
       html`<form @submit=${(/** @type {SubmitEvent} */ event) => this.#submit(event)}>
         <h2 id="form-title">${title}</h2>
         ${content} ${typedName ? textField(`Type ${typedName} to confirm`, "typed") : nothing} ${errorNotice(this.#error)}
-        ${this.#reducing ? checkboxField("Reduce the protection", "reduceProtection") : nothing}
+        ${this.#refused ? checkboxField(this.#refused.label, this.#refused.parameter) : nothing}
         <div class="actions">
           <button type="button" @click=${() => this.#dialog.close()}>${this.#isPending ? "Close" : "Cancel"}</button>
           <button type="submit" class=${isDestructive ? "primary danger" : "primary"} aria-disabled=${this.#isPending}>
@@ -140,7 +154,7 @@ class Form {
       if (typedName && values.typed !== typedName) {
         throw new ApiError("invalid", "that is another name", `type ${typedName}`);
       }
-      const answer = await this.#send(this.#definition.change(values), Boolean(values.reduceProtection));
+      const answer = await this.#send(this.#definition.change(values), values);
       this.#onDone(values, [answer ?? {}].flat());
     } catch (error) {
       this.#error = ApiError.of(error);
@@ -153,25 +167,27 @@ class Form {
   }
 
   /**
-   * A confirmation counts only for the change whose reductions the user has seen.
+   * An override counts only for the change whose refusal the user has seen.
    *
    * @param {Change} wanted
-   * @param {boolean} mayReduce
+   * @param {Values} values
    * @returns {Promise<Answer | Answer[] | null>}
    */
-  async #send(wanted, mayReduce) {
+  async #send(wanted, values) {
     const text = JSON.stringify(wanted);
-    const query = `${wanted.url.includes("?") ? "&" : "?"}reduceProtection=true`;
-    const change = mayReduce && text === this.#reducing ? { ...wanted, url: wanted.url + query } : wanted;
+    const parameter = this.#refused?.change === text ? this.#refused.parameter : "";
+    const query = `${wanted.url.includes("?") ? "&" : "?"}${parameter}=true`;
+    const change = values[parameter] ? { ...wanted, url: wanted.url + query } : wanted;
     try {
       return await request(change.method, change.url, { body: change.body, idempotencyKey: this.#keys.of(change) });
     } catch (thrown) {
       const error = ApiError.of(thrown);
-      if (error.code !== "reduces_protection") {
+      const override = OVERRIDES[error.code];
+      if (!override) {
         throw error;
       }
-      this.#reducing = text;
-      throw new ApiError(error.code, error.message, "if that is intended, confirm it in the form");
+      this.#refused = { change: text, parameter: override.parameter, label: override.label };
+      throw new ApiError(error.code, error.message, override.remedy(error.remedy));
     }
   }
 

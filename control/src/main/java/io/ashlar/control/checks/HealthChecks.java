@@ -108,6 +108,7 @@ public final class HealthChecks {
         new KeyChecks(survey, raised).run();
         new SnapshotChecks(survey, raised).run();
         new LockChecks(survey, raised).run();
+        new HostChecks(survey, raised).run();
         new BackupChecks(survey, raised).run();
         new MirrorChecks(survey, raised).run();
         new JobChecks(survey, raised).run();

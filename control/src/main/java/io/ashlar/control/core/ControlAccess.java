@@ -4,6 +4,7 @@ import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.ViewPolicy;
 import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.model.Command;
@@ -29,6 +30,8 @@ public final class ControlAccess {
     private static final ScopedValue<Boolean> WITHOUT_BARRIERS = ScopedValue.newInstance();
 
     private static final ScopedValue<Boolean> KEEPS_MAPPINGS = ScopedValue.newInstance();
+
+    private static final ScopedValue<ViewPolicy> VIEW_POLICY = ScopedValue.newInstance();
 
     private final MetadataClient client;
     private final Environment environment;
@@ -58,6 +61,11 @@ public final class ControlAccess {
     /** Runs a change whose commands are refused if they would remove a mapping. */
     public static void keepingMappings(boolean isWanted, Runnable change) {
         ScopedValue.where(KEEPS_MAPPINGS, isWanted).run(change);
+    }
+
+    /** Runs a request whose commands treat the views of hosts by a policy. */
+    public static <T> T under(ViewPolicy policy, Supplier<T> request) {
+        return ScopedValue.where(VIEW_POLICY, policy).call(request::get);
     }
 
     /** The local view, which may be stale, as the caller's project sees it. */
@@ -186,10 +194,19 @@ public final class ControlAccess {
     /**
      * Wraps commands in the conditions of the current thread. The result can be used on any thread.
      */
-    private static UnaryOperator<Command> conditions() {
+    private UnaryOperator<Command> conditions() {
         String project = ProjectContext.project();
         boolean keepsMappings = KEEPS_MAPPINGS.orElse(false);
-        return command -> {
+        // Before format version 6, no change is refused for a view.
+        ViewPolicy policy =
+                client.state().versions().active() >= 6
+                        ? VIEW_POLICY.orElse(ViewPolicy.REFUSE)
+                        : ViewPolicy.REFUSE;
+        return change -> {
+            Command command =
+                    policy == ViewPolicy.REFUSE
+                            ? change
+                            : new HostCommand.WithViewPolicy(policy, change);
             Command kept = keepsMappings ? new HostCommand.KeepMappings(command) : command;
             return project.isEmpty() ? kept : new ProjectCommand.InProject(project, kept);
         };
@@ -246,7 +263,7 @@ public final class ControlAccess {
     }
 
     /** Adds the {@link #conditions}, and tags a command with the current request, if any. */
-    private static UnaryOperator<Command> asStep() {
+    private UnaryOperator<Command> asStep() {
         UnaryOperator<Command> conditions = conditions();
         ChangeRequest change = ChangeRequest.current().orElse(null);
         return change == null ? conditions : command -> change.with(conditions.apply(command));

@@ -115,6 +115,7 @@ public final class ControlException extends RuntimeException {
                             "locked",
                             "the cluster lock delays " + message,
                             "make that change in a separate request");
+            case STALE_VIEW -> of(Kind.CONFLICT, "stale_view", message);
             case VERSION -> of(Kind.CONFLICT, "format_version", message);
         };
     }

@@ -8,7 +8,6 @@ import io.ashlar.replication.transport.LinkStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** What only this node can tell about itself and its links. Thread-safe. */
 public interface LocalStatus {
@@ -18,14 +17,6 @@ public interface LocalStatus {
     /** Whether it is ready, and does not refuse logins because it is isolated. */
     default boolean acceptsHosts() {
         return isReady();
-    }
-
-    /**
-     * The iSCSI initiators that have a session with it, or have just lost one; empty if it cannot
-     * tell.
-     */
-    default Optional<Set<String>> recentInitiators() {
-        return Optional.of(Set.of());
     }
 
     /** Names of its components that make no progress; normally empty. */

@@ -58,12 +58,12 @@ public record HostGroupOperations(ControlAccess control, Unmapping unmapping, Ma
 
     /**
      * A group's LUNs are the same on all its hosts, so a joining host cannot skip those that it has
-     * lost.
+     * lost. From format version 6 on, the change is refused instead.
      */
     private List<String> heldLuns(String name, String host) {
         ControlState state = control.unfiltered();
         HostGroup group = state.hostGroups().get(ProjectContext.qualified(name));
-        if (group == null || group.hosts().contains(host)) {
+        if (group == null || group.hosts().contains(host) || state.versions().active() >= 6) {
             return List.of();
         }
         return group.volumes().entrySet().stream()

@@ -231,7 +231,7 @@ public record CarryOver(ControlAccess control) {
             return rejected.message().split("; ", 2)[0];
         }
         return HeldLuns.against(state, target, volume).get(lun)
-                ? "a host may still have another volume's device at that LUN"
+                ? "a host may still have the device of another volume at that LUN"
                 : "the LUN is in use";
     }
 

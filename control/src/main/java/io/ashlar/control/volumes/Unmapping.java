@@ -31,8 +31,7 @@ import org.slf4j.LoggerFactory;
  * Makes the changes by which hosts lose access to volumes, and returns only when those hosts are
  * fenced (docs/protocol.md, "Mappings"). Blocks the calling thread.
  */
-public record Unmapping(
-        ControlAccess control, VolumeSnapshots snapshots, HostFencing fencing, LunReview luns) {
+public record Unmapping(ControlAccess control, VolumeSnapshots snapshots, HostFencing fencing) {
     private static final Logger LOG = LoggerFactory.getLogger(Unmapping.class);
 
     /** Long enough to replace an owner that has lost contact with the Raft leader. */
@@ -55,8 +54,7 @@ public record Unmapping(
      * @param affected the volumes that may lose a host; evaluated before and after the change
      */
     public void run(Runnable change, Function<ControlState, Collection<VolumeId>> affected) {
-        ControlState before = control.current();
-        var volumes = new TreeSet<>(affected.apply(before));
+        var volumes = new TreeSet<>(affected.apply(control.current()));
         ControlException notFound = null;
         try {
             change.run();
@@ -66,7 +64,6 @@ public record Unmapping(
             }
             notFound = e;
         }
-        luns.after(before.index());
         volumes.addAll(affected.apply(control.newest()));
         fence(volumes, "the mapping is removed, but the host's I/O");
         if (!ChangeRequest.isCurrentDryRun()) {

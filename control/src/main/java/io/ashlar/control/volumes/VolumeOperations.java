@@ -269,11 +269,9 @@ public record VolumeOperations(
     }
 
     private void deleteBy(String name, BiFunction<VolumeId, Long, Command> command) {
-        ControlState before = control.current();
-        if (!unmapping.deleteHeld(Lookup.volume(before, name), command)) {
+        if (!unmapping.deleteHeld(Lookup.volume(control.current(), name), command)) {
             change(name, v -> command.apply(v.id(), v.accessEpoch()));
         }
-        unmapping.luns().after(before.index());
     }
 
     private void trash(String name) {

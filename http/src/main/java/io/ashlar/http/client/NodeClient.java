@@ -26,7 +26,6 @@ public interface NodeClient extends Peers {
                             Api.showLocalSlowestCommands(),
                             Api.showLocalQuorum(),
                             Api.listLocalPaths(),
-                            Api.listRecentInitiators(),
                             Api.listLocalJoinTokens())
                     .collect(
                             Collectors.toUnmodifiableMap(

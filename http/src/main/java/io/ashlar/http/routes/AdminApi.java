@@ -15,6 +15,7 @@ import io.ashlar.http.contract.ApiPath;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.support.BundleWriter;
+import io.ashlar.metadata.hosts.ViewPolicy;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,13 @@ public final class AdminApi {
 
     private static final String DRY_RUN = "dryRun";
     static final String REDUCE_PROTECTION = "reduceProtection";
+
+    /** By query parameter. */
+    private static final List<Map.Entry<String, ViewPolicy>> VIEW_POLICIES =
+            List.of(
+                    Map.entry("assumeDetached", ViewPolicy.ASSUME_DETACHED),
+                    Map.entry("detached", ViewPolicy.DETACHED),
+                    Map.entry("keepOut", ViewPolicy.KEEP_OUT));
 
     public static final Schemas.Failure INTERNAL_FAILURE =
             new Schemas.Failure(
@@ -170,7 +178,10 @@ public final class AdminApi {
                         () ->
                                 ProjectContext.call(
                                         request.caller().project(),
-                                        () -> run(route, request, parameters));
+                                        () ->
+                                                ControlAccess.under(
+                                                        viewPolicy(route, request),
+                                                        () -> run(route, request, parameters)));
                 return method.equals("GET") || route.isDirect()
                         ? handler.get()
                         : changes.handle(request, handler);
@@ -196,6 +207,16 @@ public final class AdminApi {
                         request.method() + " is not possible at " + request.path(),
                         remedy);
         return ApiResponse.json(405, failure).with(allow);
+    }
+
+    /** The first that the request selects, of those that the operation has. */
+    private static ViewPolicy viewPolicy(Route route, ApiRequest request) {
+        return VIEW_POLICIES.stream()
+                .filter(each ->
+                        route.query().contains(each.getKey()) && request.flag(each.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(ViewPolicy.REFUSE);
     }
 
     private static ApiResponse run(Route route, ApiRequest request, Map<String, String> path) {

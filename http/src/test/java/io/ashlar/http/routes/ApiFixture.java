@@ -161,9 +161,6 @@ public class ApiFixture {
     /** The sessions and controllers of node 1. */
     public final Map<HostProtocol, List<AssociationId>> associations = new HashMap<>();
 
-    /** The recent iSCSI initiators of nodes that have any; null if a node cannot tell. */
-    public final Map<Integer, List<String>> initiators = new HashMap<>();
-
     /** The blocks that each node has counted. */
     public final Map<Integer, Schemas.LocalUsage> usage = new HashMap<>();
 
@@ -494,13 +491,7 @@ public class ApiFixture {
             Map<NodeId, T> answers = new TreeMap<>();
             for (NodeRecord node : nodes) {
                 int id = node.id().value();
-                if (type == Schemas.RecentInitiators.class && !down.contains(id)) {
-                    answers.put(
-                            node.id(),
-                            type.cast(
-                                    new Schemas.RecentInitiators(
-                                            initiators.getOrDefault(id, List.of()))));
-                } else if (type == Schemas.LocalUsage.class && usage.containsKey(id)) {
+                if (type == Schemas.LocalUsage.class && usage.containsKey(id)) {
                     answers.put(node.id(), type.cast(usage.get(id)));
                 }
             }

@@ -60,6 +60,7 @@ import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.replication.SlowComponent;
 import io.ashlar.security.CertificateAuthority;
 import io.ashlar.testsupport.Fixtures;
+import io.ashlar.testsupport.ReportedHost;
 import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.HostProtocol;
 import java.nio.charset.StandardCharsets;
@@ -334,6 +335,7 @@ class HealthCodesTest extends ApiFixture {
             case DRAIN_BLOCKED -> blockDrain();
             case NVME_IDS_EXHAUSTED -> exhaustControllerIds();
             case HOST_PATHS_LOST -> losePath();
+            case HOST_KEPT_OUT -> keepHostOut();
             case UPGRADE_INCOMPLETE -> {
                 metadata.activate(1);
                 run(new Build("1.0", 1, 1), 1, 2, 3);
@@ -629,6 +631,21 @@ class HealthCodesTest extends ApiFixture {
                  'unrecoverable': [%s], 'problems': {}}}
                 """
                         .formatted(inconsistent, lost));
+    }
+
+    private Problem keepHostOut() {
+        String name = "iqn.2027-01.test:stale";
+        String mapping = "hosts/" + name + "/volumes/changed";
+        succeed("POST", "hosts", "{'name': '" + name + "'}");
+        succeed("POST", "volumes", "{'name': 'changed', 'size': '1MiB'}");
+        succeed("POST", "snapshots", "{'name': 's', 'volumes': ['changed']}");
+        succeed("PUT", mapping, "{}");
+        ReportedHost host = ReportedHost.ofIscsi(metadata, name);
+        host.reads(1, "changed");
+        succeed("DELETE", mapping, "");
+        succeed("POST", "volumes/changed/snapshots/s/rollback", "{}");
+        query("PUT", "/v1/" + mapping, "keepOut=true", "{}");
+        return new Problem("host/" + name, () -> host.isQuiet(1, "changed"));
     }
 
     private Problem losePath() {

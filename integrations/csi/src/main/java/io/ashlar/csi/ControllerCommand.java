@@ -67,7 +67,7 @@ final class ControllerCommand implements Callable<Integer> {
         secrets.ifPresent(HostSecrets::start);
         options.serve(
                         endpoint.getPath(),
-                        new ControllerService(cluster, secrets),
+                        new ControllerService(cluster, secrets, options.nodeVolumes()),
                         new GroupControllerService(cluster),
                         new SnapshotMetadataService(cluster))
                 .awaitTermination();

@@ -1,6 +1,7 @@
 package io.ashlar.csi;
 
 import io.ashlar.csi.kubernetes.KubernetesApi;
+import io.ashlar.csi.kubernetes.NodeVolumes;
 import io.ashlar.csi.kubernetes.SecretStore;
 import io.ashlar.csi.rpc.UnixSockets;
 import io.grpc.BindableService;
@@ -8,6 +9,7 @@ import io.grpc.Server;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -51,13 +53,21 @@ final class ServiceOptions {
 
     /** Empty if nodes do not authenticate. */
     Optional<SecretStore> secretStore() {
-        if (secretsNamespace == null) {
-            return Optional.empty();
-        }
+        return Optional.ofNullable(secretsNamespace)
+                .map(name -> new SecretStore(kubernetes(), name));
+    }
+
+    /** Empty outside Kubernetes. */
+    Optional<NodeVolumes> nodeVolumes() {
+        return kubernetesApi == null && !Files.isDirectory(serviceAccount)
+                ? Optional.empty()
+                : Optional.of(new NodeVolumes(kubernetes(), IdentityService.DRIVER_NAME));
+    }
+
+    private KubernetesApi kubernetes() {
         URI server =
                 kubernetesApi != null ? kubernetesApi : KubernetesApi.serverIn(System.getenv());
-        return Optional.of(
-                new SecretStore(new KubernetesApi(server, serviceAccount), secretsNamespace));
+        return new KubernetesApi(server, serviceAccount);
     }
 
     Map<String, String> topology() {

@@ -62,7 +62,7 @@ final class MainTest {
     void everyCallOfTheControllerHasAHandler() {
         var cluster = new Cluster(null);
         // Binding fails if a call of the service's descriptor is missing.
-        new ControllerService(cluster, Optional.empty()).bindService();
+        new ControllerService(cluster, Optional.empty(), Optional.empty()).bindService();
         new GroupControllerService(cluster).bindService();
         new SnapshotMetadataService(cluster).bindService();
     }

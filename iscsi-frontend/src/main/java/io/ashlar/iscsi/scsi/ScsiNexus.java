@@ -182,6 +182,9 @@ public final class ScsiNexus implements CopyNexus {
         }
         LogicalUnit unit = units.get(Lun.decode(task.lun()));
         if (unit == null) {
+            if (command.access() == Access.NORMAL) { // the others also come from a scan
+                task.onUnknownUnit();
+            }
             Inquiries.withoutUnit(this, command.opcode(), task);
             return;
         }

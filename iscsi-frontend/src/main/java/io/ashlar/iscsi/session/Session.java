@@ -477,7 +477,7 @@ final class Session {
     private void end(Runnable done) {
         ended = true;
         if (!identity.discovery()) {
-            target.sessions().leave(this, !isLoggedOut);
+            target.sessions().leave(this);
         } else if (tsih != 0) {
             target.sessions().leaveDiscovery();
         }
@@ -485,6 +485,8 @@ final class Session {
         Association whole = association;
         if (whole == null) {
             done.run();
+        } else if (isLoggedOut) {
+            whole.logOut(done);
         } else {
             whole.close(done);
         }

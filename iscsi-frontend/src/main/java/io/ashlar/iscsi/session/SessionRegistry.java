@@ -1,13 +1,10 @@
 package io.ashlar.iscsi.session;
 
 import io.ashlar.common.Shard;
-import io.ashlar.common.time.Clock;
 import io.ashlar.iscsi.login.LoginIdentity;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,13 +20,8 @@ public final class SessionRegistry {
 
     private final Map<String, Session> byPort = new HashMap<>();
     private final Map<Integer, Session> byTsih = new HashMap<>();
-    private final LostSessions lost;
     private int lastTsih;
     private int discoveries;
-
-    public SessionRegistry(Clock clock) {
-        this.lost = new LostSessions(clock);
-    }
 
     /**
      * Registers a session and terminates the one that it replaces.
@@ -45,7 +37,6 @@ public final class SessionRegistry {
                 return 0;
             }
             byTsih.put(tsih, session);
-            lost.forget(session.identity());
             former = byPort.put(session.identity().initiatorPort(), session);
             if (former != null) {
                 byTsih.values().remove(former);
@@ -81,30 +72,11 @@ public final class SessionRegistry {
         sessions.forEach(Session::onColdReset);
     }
 
-    /**
-     * Unregisters a session, unless another has already replaced it.
-     *
-     * @param isLost whether its host has not ended it, and so may keep its devices and log in again
-     */
-    synchronized void leave(Session session, boolean isLost) {
+    /** Unregisters a session, unless another has already replaced it. */
+    synchronized void leave(Session session) {
         if (byPort.remove(session.identity().initiatorPort(), session)) {
             byTsih.values().remove(session);
-            if (isLost) {
-                lost.add(session.identity());
-            }
         }
-    }
-
-    /**
-     * The initiators that have a session, or have recently lost one; empty if that is not known.
-     */
-    public synchronized Optional<Set<String>> recentInitiators() {
-        return lost.initiators()
-                .map(names -> {
-                    byPort.values()
-                            .forEach(session -> names.add(session.identity().initiatorName()));
-                    return names;
-                });
     }
 
     /**

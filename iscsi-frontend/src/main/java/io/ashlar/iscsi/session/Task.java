@@ -12,6 +12,8 @@ import io.ashlar.iscsi.pdu.DataOutPdu;
 import io.ashlar.iscsi.pdu.R2tPdu;
 import io.ashlar.iscsi.pdu.ScsiCommandPdu;
 import io.ashlar.iscsi.rules.SessionRules.Rule;
+import io.ashlar.iscsi.scsi.task.ErrorMapping;
+import io.ashlar.iscsi.scsi.task.Lun;
 import io.ashlar.iscsi.scsi.task.ScsiStatus;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import io.ashlar.iscsi.scsi.task.Sense;
@@ -473,6 +475,23 @@ final class Task implements ScsiTask, ConnectionCredit.Holder {
     @Override
     public void reservations(VolumeId volume, Consumer<Optional<ReservationTable>> done) {
         session.association().reservations(volume, unlessOver(done));
+    }
+
+    @Override
+    public void use(VolumeId volume, Runnable next) {
+        session.association()
+                .use(
+                        volume,
+                        unlessOver(error ->
+                                error.ifPresentOrElse(
+                                        failure ->
+                                                ErrorMapping.fail(this, failure, hasOtherTasks()),
+                                        next)));
+    }
+
+    @Override
+    public void onUnknownUnit() {
+        session.association().onUnknownUnit(Lun.decode(lun()));
     }
 
     @Override

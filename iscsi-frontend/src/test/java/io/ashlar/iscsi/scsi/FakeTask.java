@@ -199,6 +199,14 @@ class FakeTask implements ScsiTask {
     }
 
     @Override
+    public void use(VolumeId volume, Runnable next) {
+        next.run();
+    }
+
+    @Override
+    public void onUnknownUnit() {}
+
+    @Override
     public void copyPoint(VolumeId volume, long number, Consumer<Optional<CopyPoint>> done) {
         done.accept(
                 points.stream()

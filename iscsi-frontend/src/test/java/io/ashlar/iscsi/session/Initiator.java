@@ -86,7 +86,7 @@ final class Initiator implements Effects {
                 volumes,
                 LIMITS,
                 LOGIN,
-                new SessionRegistry(() -> 0),
+                new SessionRegistry(),
                 new MemoryBudget(1 << 24),
                 Nonces.system(),
                 WallClock.system(),

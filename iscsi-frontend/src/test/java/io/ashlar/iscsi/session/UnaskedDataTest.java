@@ -38,7 +38,7 @@ final class UnaskedDataTest {
                 volumes,
                 Initiator.LIMITS,
                 Initiator.LOGIN,
-                new SessionRegistry(() -> 0),
+                new SessionRegistry(),
                 new MemoryBudget(budgetBytes),
                 Nonces.system(),
                 WallClock.system(),

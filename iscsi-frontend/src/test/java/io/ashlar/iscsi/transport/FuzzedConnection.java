@@ -41,7 +41,7 @@ final class FuzzedConnection {
                     volumes,
                     new SessionLimits(WINDOW, 4, 1 << 20, 10, 10, 10),
                     new LoginLimits(65_536, 65_536, 16_384, 4, 16_384, 16),
-                    new SessionRegistry(() -> 0),
+                    new SessionRegistry(),
                     new MemoryBudget(BUDGET_BYTES),
                     bytes -> new byte[bytes], // foreseeable, so that a finding can be repeated
                     () -> 0,

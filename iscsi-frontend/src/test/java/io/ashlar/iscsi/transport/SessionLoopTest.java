@@ -48,7 +48,7 @@ final class SessionLoopTest {
                     new RamVolumeService().with(0, 1 << 20, 512, false),
                     new SessionLimits(64, 4, 1 << 20, 10, 10, 10),
                     new LoginLimits(65_536, 65_536, 16_384, 4, 16_384, 16),
-                    new SessionRegistry(() -> 0),
+                    new SessionRegistry(),
                     new MemoryBudget(1 << 24),
                     Nonces.system(),
                     WallClock.system(),

@@ -1,11 +1,14 @@
 package io.ashlar.metadata.hosts;
 
+import io.ashlar.common.NodeId;
+import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.ChapSecrets;
 import io.ashlar.common.crypt.SealedChap;
 import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Names;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 
@@ -120,12 +123,33 @@ public sealed interface HostCommand extends Command {
 
     /**
      * Releases the LUNs that hosts without a session have lost between two log indexes, and old
-     * ones of all hosts; see {@link HeldLun}.
+     * ones of all hosts; see {@link HeldLun}. Only logs of format version 5 have it.
      *
      * @param idleHosts those without a recent session; the empty name stands for all hosts at once
      */
     record ReviewLuns(long afterIndex, long throughIndex, SortedSet<String> idleHosts, long millis)
             implements HostCommand, Version5 {}
+
+    /**
+     * Records what a node has seen of its hosts, in the order of the components. A node has one
+     * such command in flight at a time.
+     *
+     * @param aliveNodes those that it hears, itself included
+     */
+    record ReportViews(
+            ProcessId process,
+            List<ViewReport.Use> uses,
+            List<ViewReport.Change> changes,
+            List<ViewReport.Quiet> quiet,
+            SortedSet<NodeId> aliveNodes)
+            implements HostCommand, Version6 {}
+
+    /** Applies a change under another policy than {@link ViewPolicy#REFUSE}. */
+    record WithViewPolicy(ViewPolicy policy, Command change) implements HostCommand, Version6 {
+        public WithViewPolicy {
+            Command.checkIsNoRequest(change);
+        }
+    }
 
     /** Applies a change only if it removes no mapping, as deleting a mapped volume would. */
     record KeepMappings(Command change) implements HostCommand, Version2 {

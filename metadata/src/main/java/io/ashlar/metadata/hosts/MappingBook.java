@@ -20,18 +20,22 @@ import org.jspecify.annotations.Nullable;
  * @param freedLuns the LUNs that each host has lost most recently, the newest last; those that
  *     every host has lost are under the empty name
  * @param snapshotViews the internal clones through which snapshots are mapped
- * @param heldLuns by host as in {@code freedLuns}, the newest last; empty before format version 5
+ * @param heldLuns by host as in {@code freedLuns}, the newest last; recorded in format version 5
+ * @param viewers what hosts may still have of the volumes that they have used; from format version
+ *     6 on
  */
 public record MappingBook(
         SortedMap<VolumeId, SortedMap<MappingTarget, Entry>> modes,
         SortedSet<String> fencedHosts,
         SortedMap<String, List<Integer>> freedLuns,
         SortedMap<VolumeId, Source> snapshotViews,
-        SortedMap<String, List<HeldLun>> heldLuns) {
+        SortedMap<String, List<HeldLun>> heldLuns,
+        SortedMap<ViewerId, Viewer> viewers) {
     public static final MappingBook EMPTY =
             new MappingBook(
                     Collections.emptySortedMap(),
                     Collections.emptySortedSet(),
+                    Collections.emptySortedMap(),
                     Collections.emptySortedMap(),
                     Collections.emptySortedMap(),
                     Collections.emptySortedMap());
@@ -44,6 +48,11 @@ public record MappingBook(
 
     public MappingBook {
         snapshotViews = indexed(snapshotViews);
+        viewers = indexedViewers(viewers);
+    }
+
+    private static MapByVolume<ViewerId, Viewer> indexedViewers(SortedMap<ViewerId, Viewer> all) {
+        return MapByVolume.of(all, Viewer::volumes);
     }
 
     private static MapByVolume<VolumeId, Source> indexed(SortedMap<VolumeId, Source> views) {
@@ -78,7 +87,12 @@ public record MappingBook(
 
     public MappingBook withModes(SortedMap<VolumeId, SortedMap<MappingTarget, Entry>> others) {
         return new MappingBook(
-                SortedMaps.copyOf(others), fencedHosts, freedLuns, snapshotViews, heldLuns);
+                SortedMaps.copyOf(others),
+                fencedHosts,
+                freedLuns,
+                snapshotViews,
+                heldLuns,
+                viewers);
     }
 
     public MappingBook withFencedHosts(SortedSet<String> others) {
@@ -87,17 +101,18 @@ public record MappingBook(
                 Collections.unmodifiableSortedSet(others),
                 freedLuns,
                 snapshotViews,
-                heldLuns);
+                heldLuns,
+                viewers);
     }
 
     public MappingBook withFreedLuns(SortedMap<String, List<Integer>> others) {
         return new MappingBook(
-                modes, fencedHosts, SortedMaps.copyOf(others), snapshotViews, heldLuns);
+                modes, fencedHosts, SortedMaps.copyOf(others), snapshotViews, heldLuns, viewers);
     }
 
     public MappingBook withHeldLuns(SortedMap<String, List<HeldLun>> others) {
         return new MappingBook(
-                modes, fencedHosts, freedLuns, snapshotViews, SortedMaps.copyOf(others));
+                modes, fencedHosts, freedLuns, snapshotViews, SortedMaps.copyOf(others), viewers);
     }
 
     /** The views of a volume's snapshots. */
@@ -108,6 +123,40 @@ public record MappingBook(
     /** Null removes the view. */
     public MappingBook withSnapshotView(VolumeId view, @Nullable Source source) {
         return new MappingBook(
-                modes, fencedHosts, freedLuns, indexed(snapshotViews).with(view, source), heldLuns);
+                modes,
+                fencedHosts,
+                freedLuns,
+                indexed(snapshotViews).with(view, source),
+                heldLuns,
+                viewers);
+    }
+
+    /** {@link Viewer#NONE} if it has nothing. */
+    public Viewer viewer(ViewerId id) {
+        return viewers.getOrDefault(id, Viewer.NONE);
+    }
+
+    /** Those that have a view or a LUN of a volume. */
+    public SortedSet<ViewerId> viewersOf(VolumeId volume) {
+        return indexedViewers(viewers).keysOf(volume);
+    }
+
+    public SortedMap<ViewerId, Viewer> viewersOf(String initiator) {
+        return viewers.subMap(new ViewerId(initiator, ""), new ViewerId(initiator + '\0', ""));
+    }
+
+    /** An empty viewer is removed. */
+    @SuppressWarnings("ReferenceEquality") // an unchanged viewer is the same instance
+    public MappingBook withViewer(ViewerId id, Viewer viewer) {
+        if (viewer == viewer(id) || (viewer.isEmpty() && !viewers.containsKey(id))) {
+            return this;
+        }
+        return new MappingBook(
+                modes,
+                fencedHosts,
+                freedLuns,
+                snapshotViews,
+                heldLuns,
+                indexedViewers(viewers).with(id, viewer.isEmpty() ? null : viewer));
     }
 }

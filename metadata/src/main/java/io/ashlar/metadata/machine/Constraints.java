@@ -5,6 +5,8 @@ import io.ashlar.metadata.backups.rules.FillRules;
 import io.ashlar.metadata.hosts.rules.FreedLuns;
 import io.ashlar.metadata.hosts.rules.HeldLuns;
 import io.ashlar.metadata.hosts.rules.MappingRules;
+import io.ashlar.metadata.hosts.views.StaleViews;
+import io.ashlar.metadata.hosts.views.ViewerSessions;
 import io.ashlar.metadata.jobs.rules.VolumeJobs;
 import io.ashlar.metadata.locks.rules.DelayedChanges;
 import io.ashlar.metadata.locks.rules.LockConstraints;
@@ -24,7 +26,7 @@ import io.ashlar.metadata.snapshots.rules.SnapshotViews;
 import io.ashlar.metadata.state.ControlState;
 
 /**
- * The rules of format versions 2 to 5 that hold for every command. They compare the state before
+ * The rules of format versions 2 to 6 that hold for every command. They compare the state before
  * and after it, so a new command is covered without knowing of them. A command can be nested in
  * another, so they must be idempotent. They examine only the objects that the command has changed.
  */
@@ -42,10 +44,10 @@ public final class Constraints {
         if (step.isVersion4()) {
             after = ofVersion4(step, command, after);
         }
-        return result.with(
-                step.isVersion5() && isAffected(step.state(), after)
-                        ? ofVersion5(step, after)
-                        : after);
+        if (step.isVersion5() && isAffected(step.state(), after)) {
+            after = ofVersion5(step, after);
+        }
+        return result.with(step.isVersion6() ? ofVersion6(step, command, after) : after);
     }
 
     private static ControlState ofVersion2(Step step, Command command, ControlState changed) {
@@ -90,7 +92,13 @@ public final class Constraints {
 
     private static ControlState ofVersion5(Step step, ControlState changed) {
         var change = new StateChange(step.state(), changed);
-        return ScheduleMembership.tidied(change, HeldLuns.recorded(change, step.index()));
+        return ScheduleMembership.tidied(
+                change, step.isVersion6() ? changed : HeldLuns.recorded(change, step.index()));
+    }
+
+    private static ControlState ofVersion6(Step step, Command command, ControlState after) {
+        return StaleViews.enforced(
+                step, command, ViewerSessions.tidied(step.state(), after, step.index()));
     }
 
     @SuppressWarnings("ReferenceEquality") // an unchanged component is the same instance

@@ -12,6 +12,7 @@ import io.ashlar.metadata.cluster.rules.UpgradeRules;
 import io.ashlar.metadata.health.HealthCommand;
 import io.ashlar.metadata.health.rules.HealthMuteRules;
 import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.ViewPolicy;
 import io.ashlar.metadata.hosts.rules.HostRules;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.jobs.rules.JobRules;
@@ -62,7 +63,8 @@ public final class ControlStateMachine {
      * @param index its log index; commands of one log entry share it, so it may equal the state's
      */
     public static Result apply(ControlState state, long index, Command command) {
-        return new Step(state, index, true, MACHINE).attempt(step -> apply(step, command));
+        return new Step(state, index, true, ViewPolicy.REFUSE, MACHINE)
+                .attempt(step -> apply(step, command));
     }
 
     private static Result apply(Step step, Command command) {
@@ -111,7 +113,7 @@ public final class ControlStateMachine {
         long index = state.index() + 1;
         ControlState after = apply(state, index, command).state();
         Result result =
-                new Step(state, index, true, MACHINE)
+                new Step(state, index, true, ViewPolicy.REFUSE, MACHINE)
                         .attempt(step -> checkBounds(step, command, after));
         return result.outcome() instanceof Outcome.Rejected rejected
                 ? Optional.of(rejected)

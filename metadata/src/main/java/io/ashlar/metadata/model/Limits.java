@@ -77,6 +77,12 @@ public final class Limits {
     /** Freed LUNs that are remembered for each host, the newest. */
     public static final int FREED_LUNS_MAX = 128;
 
+    /** Initiators and programs whose views are remembered while they are disconnected. */
+    public static final int VIEWERS_MAX = 65_536;
+
+    /** The lost sessions of one viewer that a new login can resume. */
+    public static final int LOST_SESSIONS_MAX = 256;
+
     public static final int HELD_LUNS_PER_HOST_MAX = 2048;
 
     public static final int DELETED_HOSTS_WITH_HELD_LUNS_MAX = 256;

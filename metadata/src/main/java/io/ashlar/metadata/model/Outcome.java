@@ -43,7 +43,9 @@ public sealed interface Outcome {
         /** A lock forbids it. */
         LOCKED(9),
         /** The cluster lock delays it. The message is only a noun phrase for the change. */
-        DELAYED(10);
+        DELAYED(10),
+        /** It would expose other contents to a host's stale view. */
+        STALE_VIEW(11);
 
         private final int code;
 

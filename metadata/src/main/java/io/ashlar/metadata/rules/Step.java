@@ -5,6 +5,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.hosts.HostRecord;
+import io.ashlar.metadata.hosts.ViewPolicy;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
@@ -20,7 +21,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param checksQuotas false within a command that checks them on its own result
  */
-public record Step(ControlState state, long index, boolean checksQuotas, Machine machine) {
+public record Step(
+        ControlState state,
+        long index,
+        boolean checksQuotas,
+        ViewPolicy viewPolicy,
+        Machine machine) {
     /** The whole state machine, for commands that are made of others. */
     public interface Machine {
         Result apply(Step step, Command command);
@@ -30,10 +36,11 @@ public record Step(ControlState state, long index, boolean checksQuotas, Machine
     }
 
     private static final int MESSAGE_MAX = 400;
+    private static final int MESSAGE_MAX_OF_VERSION_6 = 1000;
 
     /** A step at the same index that checks quotas. */
     public Step on(ControlState other) {
-        return new Step(other, index, true, machine);
+        return new Step(other, index, true, viewPolicy, machine);
     }
 
     /** Applies a command as if it had been submitted alone. */
@@ -42,7 +49,11 @@ public record Step(ControlState state, long index, boolean checksQuotas, Machine
     }
 
     public Step withoutQuotas() {
-        return new Step(state, index, false, machine);
+        return new Step(state, index, false, viewPolicy, machine);
+    }
+
+    public Step under(ViewPolicy policy) {
+        return new Step(state, index, checksQuotas, policy, machine);
     }
 
     public boolean isVersion3() {
@@ -142,11 +153,11 @@ public record Step(ControlState state, long index, boolean checksQuotas, Machine
      * be encoded.
      */
     private String truncated(String message) {
-        if (message.length() <= MESSAGE_MAX) {
+        int max = isVersion6() ? MESSAGE_MAX_OF_VERSION_6 : MESSAGE_MAX;
+        if (message.length() <= max) {
             return message;
         }
-        boolean splitsPair =
-                isVersion3() && Character.isHighSurrogate(message.charAt(MESSAGE_MAX - 1));
-        return message.substring(0, splitsPair ? MESSAGE_MAX - 1 : MESSAGE_MAX);
+        boolean splitsPair = isVersion3() && Character.isHighSurrogate(message.charAt(max - 1));
+        return message.substring(0, splitsPair ? max - 1 : max);
     }
 }

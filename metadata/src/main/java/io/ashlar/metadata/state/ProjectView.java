@@ -191,7 +191,8 @@ public final class ProjectView {
                 ownHosts(book.fencedHosts()),
                 ofOwnHosts(book.freedLuns()),
                 ofOwnVolumes(book.snapshotViews()),
-                ofOwnHosts(book.heldLuns()));
+                ofOwnHosts(book.heldLuns()),
+                Collections.emptySortedMap());
     }
 
     private Optional<SortedMap<MappingTarget, MappingBook.Entry>> seen(

@@ -33,6 +33,9 @@ import io.ashlar.metadata.health.HealthCommand;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.hosts.MappingMode;
 import io.ashlar.metadata.hosts.MappingTarget;
+import io.ashlar.metadata.hosts.ViewPolicy;
+import io.ashlar.metadata.hosts.ViewReport;
+import io.ashlar.metadata.hosts.ViewerId;
 import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.locks.LockSettings;
 import io.ashlar.metadata.machine.Fixture;
@@ -65,6 +68,8 @@ import org.junit.jupiter.api.Test;
 
 /** Protects the formats of {@code control.proto}; {@code -Dgolden.update=true} writes the file. */
 class ProtoCodecTest {
+    private static final ViewReport.SessionId SESSION =
+            new ViewReport.SessionId(new ViewerId("iqn.a", "800000000001"), "800000000001");
     private static final Path GOLDEN = Path.of("src/test/resources/golden/commands-proto.txt");
 
     /** At least one of each kind, with no field at its default. */
@@ -306,7 +311,15 @@ class ProtoCodecTest {
                     new ProjectCommand.SetQuotas("acme", new ProjectAmounts(1, 2, 3, 4, 0, 6)),
                     new ClusterCommand.ReportRestore(Fixture.process(2, 20)),
                     new ClusterCommand.NameCluster("north"),
-                    new HostCommand.ReviewLuns(1, 2, new TreeSet<>(Set.of("", "iqn.a")), 3));
+                    new HostCommand.ReviewLuns(1, 2, new TreeSet<>(Set.of("", "iqn.a")), 3),
+                    new HostCommand.ReportViews(
+                            Fixture.process(2, 20),
+                            List.of(new ViewReport.Use(SESSION, new VolumeId(1), -1, true)),
+                            List.of(new ViewReport.Change(SESSION, ViewReport.Event.LOGGED_OUT)),
+                            List.of(new ViewReport.Quiet(SESSION.viewer(), new VolumeId(2), 7)),
+                            Fixture.nodes(1, 2)),
+                    new HostCommand.WithViewPolicy(
+                            ViewPolicy.KEEP_OUT, new HostCommand.DeleteHost("iqn.a")));
 
     private static final List<Command> SAMPLES =
             Stream.<Command>concat(

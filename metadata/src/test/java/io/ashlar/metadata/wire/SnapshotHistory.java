@@ -53,9 +53,12 @@ import io.ashlar.metadata.health.HealthMute;
 import io.ashlar.metadata.health.NotificationChannel;
 import io.ashlar.metadata.hosts.HeldLun;
 import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.HostView;
 import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.hosts.MappingMode;
 import io.ashlar.metadata.hosts.MappingTarget;
+import io.ashlar.metadata.hosts.Viewer;
+import io.ashlar.metadata.hosts.ViewerId;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.locks.Deadline;
 import io.ashlar.metadata.locks.LockBook;
@@ -543,6 +546,22 @@ final class SnapshotHistory {
     private static Snapshot withFormatVersion6(Snapshot snapshot) {
         ControlState state = snapshot.state();
         state = state.withVersions(state.versions().withActive(6));
+        var view =
+                HostView.begun(3, true)
+                        .cutOffAt(5)
+                        .with(HostView.Status.KEPT_OUT)
+                        .withQuietNode(new NodeId(2));
+        var viewer =
+                new Viewer(
+                        List.of(new Viewer.Session(Fixture.process(2, 20), "800000000001", 6)),
+                        4,
+                        true,
+                        new TreeMap<>(Map.of(new VolumeId(1), view)),
+                        new TreeMap<>(Map.of(7, new Viewer.Device(new VolumeId(1), 3))));
+        state =
+                state.withMappingBook(
+                        state.mappingBook()
+                                .withViewer(new ViewerId("iqn.a", "800000000001"), viewer));
         return new Snapshot(state, snapshot.sessions());
     }
 

@@ -10,7 +10,6 @@ import io.ashlar.common.Reason;
 import io.ashlar.common.Shard;
 import io.ashlar.common.preflight.Finding;
 import io.ashlar.common.time.BootTimeClock;
-import io.ashlar.common.time.Clock;
 import io.ashlar.control.LocalNode;
 import io.ashlar.control.Operations;
 import io.ashlar.control.backups.BackupScheduler;
@@ -495,12 +494,7 @@ public final class NodeAssembly implements AutoCloseable {
                         new NodeRaft(control.server, votes),
                         new NodeDevices(
                                 devices, groups, registration, metrics, disks, usage, nearlyFull),
-                        new NodeStatus(
-                                data.path,
-                                data.stalls,
-                                rebuilds,
-                                base.health,
-                                targets.recentInitiators(metadata.state(), clock)),
+                        new NodeStatus(data.path, data.stalls, rebuilds, base.health),
                         base.keys::read,
                         volumes.moves(),
                         volumes.snapshots(),
@@ -737,20 +731,6 @@ public final class NodeAssembly implements AutoCloseable {
     }
 
     private record Targets(Optional<IscsiTarget> iscsi, Optional<NvmeTarget> nvme) {
-        /** The time that the hosts of a node's former process get to log in again. */
-        private static final long RECONNECT_NANOS = 120_000_000_000L;
-
-        /**
-         * @param atStart without volumes, no host can have used a former process
-         */
-        Supplier<Optional<Set<String>>> recentInitiators(ControlState atStart, Clock clock) {
-            long knownNanos = clock.nanos() + (atStart.volumes().isEmpty() ? 0 : RECONNECT_NANOS);
-            return () ->
-                    clock.nanos() - knownNanos < 0
-                            ? Optional.empty()
-                            : iscsi.flatMap(IscsiTarget::recentInitiators);
-        }
-
         List<AssociationId> associations(HostProtocol protocol) {
             return switch (protocol) {
                 case ISCSI -> iscsi.map(IscsiTarget::associations).orElse(List.of());

@@ -13,16 +13,9 @@ import io.ashlar.replication.transport.LinkStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Supplier;
 
 /** What this node reports about itself. */
-record NodeStatus(
-        DataPath path,
-        StallWatchdog stalls,
-        RebuildMeter rebuilds,
-        LocalHealth health,
-        Supplier<Optional<Set<String>>> initiators)
+record NodeStatus(DataPath path, StallWatchdog stalls, RebuildMeter rebuilds, LocalHealth health)
         implements LocalStatus {
     @Override
     public boolean isReady() {
@@ -32,11 +25,6 @@ record NodeStatus(
     @Override
     public boolean acceptsHosts() {
         return path.volumes().service().acceptsHosts();
-    }
-
-    @Override
-    public Optional<Set<String>> recentInitiators() {
-        return initiators.get();
     }
 
     @Override

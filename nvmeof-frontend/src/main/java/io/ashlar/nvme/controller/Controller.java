@@ -238,7 +238,12 @@ final class Controller {
         queues.clear();
         all.forEach(slot -> slot.end(reason, () -> {}));
         if (whole != null) {
-            whole.close(() -> target.controllers().onFenced(host()));
+            Runnable fenced = () -> target.controllers().onFenced(host());
+            if (registers.isShutDown()) {
+                whole.logOut(fenced);
+            } else {
+                whole.close(fenced);
+            }
         }
     }
 
@@ -266,6 +271,9 @@ final class Controller {
     void onTick() {
         int seconds = idleSeconds.incrementAndGet();
         events.onTick();
+        if (seconds == 1 && association != null) {
+            association.onHeard();
+        }
         long silentMillis = seconds * MILLIS_PER_SECOND;
         if (keepAliveMillis > 0 && silentMillis > 2 * keepAliveMillis + MILLIS_PER_SECOND) {
             end("no command for " + seconds + " s, keep-alive time-out " + keepAliveMillis + " ms");

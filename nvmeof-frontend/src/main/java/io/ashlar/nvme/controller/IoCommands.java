@@ -44,6 +44,7 @@ final class IoCommands {
         if (!Opcodes.isOfIo(entry.opcode())) {
             command.fail(Status.INVALID_OPCODE);
         } else if (volume == null) {
+            command.controller().association().onUnknownUnit(entry.namespaceId());
             command.fail(Status.INVALID_NAMESPACE);
         } else {
             start(command, entry, volume);

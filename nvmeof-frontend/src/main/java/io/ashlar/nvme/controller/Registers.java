@@ -48,6 +48,11 @@ final class Registers {
         return (status & READY) != 0;
     }
 
+    /** Whether the host has requested a shutdown, as it does before it deletes the controller. */
+    boolean isShutDown() {
+        return (configuration & SHUTDOWN) != 0;
+    }
+
     /** Property Get, section 6.5. */
     void get(Command command, int offset, boolean isLong) {
         if (isLong != (offset == CAP)) {

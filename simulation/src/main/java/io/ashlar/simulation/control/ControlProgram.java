@@ -92,7 +92,8 @@ final class ControlProgram implements NodeProgram {
             int wallClockSpeed,
             SimObjects objects,
             Function<SimScheduler, PeerClient.Connector> connectors,
-            @Nullable ControlMutant mutant) {
+            @Nullable ControlMutant mutant,
+            FenceRules fences) {
         this.wallClockSpeed = wallClockSpeed;
         this.objects = objects;
         this.connectors = connectors;
@@ -100,9 +101,7 @@ final class ControlProgram implements NodeProgram {
         var groups =
                 new ReplicationProgram(
                         PgRules.ALL, ReplicationProgram.settings(seed), HealingRules.ALL);
-        volumes =
-                new VolumeProgram(
-                        groups.withImages(this::images), FenceRules.ALL, SessionRules.ALL);
+        volumes = new VolumeProgram(groups.withImages(this::images), fences, SessionRules.ALL);
     }
 
     /** For a mutant: sets the clocks of the backups' workers ahead. */

@@ -28,6 +28,7 @@ public final class ControlRun extends TwoSiteRun {
 
     private final ControlInvariants invariants;
     private final Operator operator;
+    private @Nullable Site written;
 
     public ControlRun(long seed, @Nullable ControlMutant mutant, boolean isTraced) {
         super(seed, isTraced, PHASE_NANOS_MAX);
@@ -100,6 +101,10 @@ public final class ControlRun extends TwoSiteRun {
         WriteHistory.Write write = history.next();
         while (true) {
             Site site = operator.source();
+            if (!site.equals(written)) {
+                host.logOut();
+                written = site;
+            }
             VolumeId volume = operator.mapped(site, WriteHistory.VOLUMES.get(write.volume()));
             if (host.submit(site.anyNode(), write.request(volume)) instanceof IoResult.Done) {
                 history.onAcknowledged();

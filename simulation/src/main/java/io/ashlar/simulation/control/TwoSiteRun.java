@@ -9,13 +9,17 @@ import io.ashlar.simulation.world.ControlFlaw;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
+import io.ashlar.volume.rules.FenceRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** What the runs of two clusters share: their world, the object store and the clients' threads. */
+/**
+ * What the runs of up to two clusters share: their world, the object store and the clients'
+ * threads.
+ */
 abstract class TwoSiteRun {
     final SimWorld world;
     final SimRandom random;
@@ -53,6 +57,11 @@ abstract class TwoSiteRun {
 
     /** The program of the next site, whose peer is the other site. */
     ControlProgram nextProgram(int wallClockSpeed, @Nullable ControlMutant mutant) {
+        return nextProgram(wallClockSpeed, mutant, FenceRules.ALL);
+    }
+
+    ControlProgram nextProgram(
+            int wallClockSpeed, @Nullable ControlMutant mutant, FenceRules fences) {
         int other = 1 - sites.size();
         return new ControlProgram(
                 world.seed(),
@@ -62,7 +71,8 @@ abstract class TwoSiteRun {
                         (_, _, token) ->
                                 new SimPeerClient(
                                         scheduler, sites.get(other), () -> isLinkUp, token),
-                mutant);
+                mutant,
+                fences);
     }
 
     Site add(String name, Options options, ControlProgram program) {

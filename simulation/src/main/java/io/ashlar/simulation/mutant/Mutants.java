@@ -65,6 +65,7 @@ public final class Mutants {
         tests.put(FenceRules.Rule.ABORT_MARK, "FenceScheduleTest");
         tests.put(FenceRules.Rule.HAND_OVER_AGE, "FenceScheduleTest");
         tests.put(FenceRules.Rule.FORWARD_STAMP, "FenceScheduleTest");
+        tests.put(FenceRules.Rule.USE_RECORDED, "ViewRunTest");
         tests.put(FenceRules.Rule.PROOF, "FencingTest");
         tests.put(FenceRules.Rule.LOGIN_FENCES, "FencingTest");
         tests.put(FenceRules.Rule.RESERVATION_DRAIN, "ReservationTest");

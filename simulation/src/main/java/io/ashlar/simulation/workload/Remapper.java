@@ -89,7 +89,9 @@ public final class Remapper {
         lastRead = null;
         hasWritten = false;
         world.trace("%s is mapped to %s", volume, tenant());
-        log.applySurely(new HostCommand.MapVolume(new Mapping(tenant().toString(), volume, -1)));
+        log.applySurely(
+                log.assumingDetached(
+                        new HostCommand.MapVolume(new Mapping(tenant().toString(), volume, -1))));
         world.after(random.between(200 * SimWorld.MILLI, 1_500 * SimWorld.MILLI), this::unmap);
     }
 

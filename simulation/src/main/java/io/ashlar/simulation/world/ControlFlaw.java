@@ -10,6 +10,11 @@ import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.HostView;
+import io.ashlar.metadata.hosts.MappingBook;
+import io.ashlar.metadata.hosts.ViewPolicy;
+import io.ashlar.metadata.hosts.ViewReport;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.locks.LockBook;
@@ -280,6 +285,58 @@ public enum ControlFlaw {
             return new Result(result.state().withLocks(book), result.outcome());
         }
         return result;
+    }),
+
+    /** Every change of an administrator is applied as if hosts had dropped their views. */
+    VIEWS_ASSUMED_DROPPED((state, index, command) -> {
+        Result result = apply(state, index, command);
+        return result.outcome() instanceof Outcome.Rejected(_, var reason, _)
+                        && reason == Outcome.Reason.STALE_VIEW
+                ? apply(
+                        state,
+                        index,
+                        new HostCommand.WithViewPolicy(ViewPolicy.ASSUME_DETACHED, command))
+                : result;
+    }),
+
+    /** A session that ends without a logout counts as logged out. */
+    LOSS_IS_LOGOUT((state, index, command) -> {
+        if (command
+                instanceof
+                HostCommand.ReportViews(var process, var uses, var changes, var quiet, var alive)) {
+            var flawed =
+                    changes.stream()
+                            .map(each ->
+                                    each.event() == ViewReport.Event.LOST
+                                            ? new ViewReport.Change(
+                                                    each.session(), ViewReport.Event.LOGGED_OUT)
+                                            : each)
+                            .toList();
+            return apply(
+                    state, index, new HostCommand.ReportViews(process, uses, flawed, quiet, alive));
+        }
+        return apply(state, index, command);
+    }),
+
+    /** A host's writes leave the views of absent hosts valid. */
+    WRITERS_IGNORED((state, index, command) -> {
+        Result result = apply(state, index, command);
+        MappingBook book = result.state().mappingBook();
+        for (var viewer : book.viewers().entrySet()) {
+            for (var view : viewer.getValue().views().entrySet()) {
+                if (view.getValue().status() == HostView.Status.STALE
+                        && command instanceof HostCommand.ReportViews) {
+                    book =
+                            book.withViewer(
+                                    viewer.getKey(),
+                                    book.viewer(viewer.getKey())
+                                            .withView(
+                                                    view.getKey(),
+                                                    view.getValue().with(HostView.Status.VALID)));
+                }
+            }
+        }
+        return result.with(result.state().withMappingBook(book));
     }),
 
     /** Data beyond a shrunk volume's end reappears when it grows. */

@@ -3,6 +3,8 @@ package io.ashlar.simulation.world;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.LeaderContact;
 import io.ashlar.metadata.failover.FailoverTimers;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.ViewPolicy;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.rules.Result;
@@ -500,5 +502,11 @@ public final class SimControlLog {
         for (SimMetadata view : views.values()) {
             view.follow();
         }
+    }
+
+    /** A change with {@code --assume-detached}, for workloads whose hosts cache nothing. */
+    public Command assumingDetached(Command change) {
+        var wrapped = new HostCommand.WithViewPolicy(ViewPolicy.ASSUME_DETACHED, change);
+        return newest().versions().active() >= wrapped.formatVersion() ? wrapped : change;
     }
 }

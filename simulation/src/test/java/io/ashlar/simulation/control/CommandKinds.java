@@ -43,7 +43,7 @@ final class CommandKinds {
                     AdvanceJob AdvanceLockClock AgeTrash Announce ClaimControllerRange ConcludeRequest DemotePrimary DescribeNode
                     EndCopyPoint FinishGroup InitializeCluster JoinSpans MoveReplica NoteConditions NoteDelivery NoteSchedule NoteScrubs OpenLayer
                     PlaceFragments RaiseInSyncMin ReconfigureGroup RegisterNode ReportDamage ReportDivergence ReportHolders
-                    ReportInventory ReportRemnants ReportRestore ReportStripes ResumeGroup RetargetGroup ReturnNode SetRdmaPortals TakeOwnership
+                    ReportInventory ReportRemnants ReportRestore ReportStripes ReportViews ResumeGroup RetargetGroup ReturnNode SetRdmaPortals TakeOwnership
                     """,
                     "a host's command causes it, and it changes no snapshot",
                     "FormatVolume TakeCopyPoint",
@@ -63,7 +63,7 @@ final class CommandKinds {
                     "it needs root, a recovery or an older format version",
                     "FinalizeUpgrade FinishRecovery ReleaseVolumes TakeLocked VoteRelease",
                     "it wraps a command that is issued, or is another form of one",
-                    "AmendBackupPolicy AmendSchedule CloneVolume CreateForEveryHost CreateLabeled InProject KeepMappings MapToEveryHost MapVolume");
+                    "AmendBackupPolicy AmendSchedule CloneVolume CreateForEveryHost CreateLabeled InProject KeepMappings MapToEveryHost MapVolume WithViewPolicy");
 
     private CommandKinds() {}
 

@@ -359,7 +359,7 @@ public final class DevCluster implements AutoCloseable {
                     String of = path + "/snapshots/" + snapshot.path("name").asString();
                     api(1).change("DELETE", of, "");
                 }
-                api(1).change("DELETE", path + "?now=true", "");
+                api(1).change("DELETE", path + "?now=true&assumeDetached=true", "");
             }
         }
     }

@@ -13,6 +13,7 @@ import io.ashlar.common.trace.SlowLog;
 import io.ashlar.common.trace.Steps;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.volumes.ImportRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.Association;
 import io.ashlar.volume.AssociationEvent;
@@ -21,6 +22,7 @@ import io.ashlar.volume.ConnectionProof;
 import io.ashlar.volume.CopyPoint;
 import io.ashlar.volume.HostConnection;
 import io.ashlar.volume.HostConnections;
+import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
 import io.ashlar.volume.MoveResult;
@@ -28,6 +30,7 @@ import io.ashlar.volume.Reset;
 import io.ashlar.volume.ingress.context.IngressContext;
 import io.ashlar.volume.rules.ReservationChecks;
 import io.ashlar.volume.statistics.VolumeTotals;
+import io.ashlar.volume.views.ReportedSession;
 import io.ashlar.volume.wire.ToOwner;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,6 +40,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The side of an association that runs on the front end's shards. Its methods that are not public
@@ -66,6 +70,10 @@ final class AssociationPort implements Association {
 
     private final ShardConnections own;
     private final Comparisons comparisons;
+
+    /** Null for an import, which has no view. */
+    private final @Nullable ReportedSession reported;
+
     private final AtomicLong commandCount = new AtomicLong();
     private final AtomicLong connectionCount = new AtomicLong();
     private volatile boolean isClosed;
@@ -86,6 +94,20 @@ final class AssociationPort implements Association {
         }
         this.own = new ShardConnections(this, shard);
         this.comparisons = new Comparisons(id.host(), context.post().self(), number);
+        this.reported =
+                ImportRecord.isImport(id.host()) ? null : new ReportedSession(id, this::ping);
+    }
+
+    @Nullable ReportedSession reported() {
+        return reported;
+    }
+
+    private void ping() {
+        for (ConnectionPort connection : connections) {
+            if (connection.answersAllPings()) {
+                connection.shard().execute(() -> connection.ping(() -> {}));
+            }
+        }
     }
 
     /** Returns the association's state in the given ingress. */
@@ -352,7 +374,54 @@ final class AssociationPort implements Association {
     }
 
     @Override
+    public void use(VolumeId volume, Consumer<Optional<IoError>> done) {
+        onIngressOf(
+                volume,
+                (ingress, state) ->
+                        ingress.use(
+                                state,
+                                volume,
+                                error ->
+                                        shard.execute(
+                                                () -> done.accept(Optional.ofNullable(error)))));
+    }
+
+    @Override
+    public void onUnknownUnit(long address) {
+        if (reported != null) {
+            reported.onUnknownUnit(address);
+        }
+    }
+
+    @Override
+    public void onHeard() {
+        if (reported != null) {
+            reported.onHeard();
+        }
+    }
+
+    @Override
     public void close(Runnable done) {
+        end(() -> {
+            if (reported != null) {
+                ingresses.reporter().onLost(reported);
+            }
+            done.run();
+        });
+    }
+
+    @Override
+    public void logOut(Runnable done) {
+        end(() -> {
+            if (reported == null) {
+                done.run();
+            } else {
+                ingresses.reporter().onLoggedOut(reported, () -> shard.execute(done));
+            }
+        });
+    }
+
+    private void end(Runnable done) {
         assert shard.isCurrent();
         isClosed = true;
         // A command that another shard submits meanwhile is refused or aborted by its ingress.

@@ -2,12 +2,16 @@ package io.ashlar.volume.ingress;
 
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.hosts.Viewer;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.rules.Visibility;
+import io.ashlar.volume.views.ReportedSession;
+import io.ashlar.volume.views.ViewReporter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +20,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** An association's state in one loop's ingress. */
 final class AssociationState {
@@ -35,6 +40,12 @@ final class AssociationState {
     private final Set<VolumeId> visible = new HashSet<>();
 
     private long visibleIndex = -1;
+
+    /** The uses that may pass while the host's record is {@link #usedBy}; true for writes. */
+    private final Map<VolumeId, Boolean> used = new HashMap<>();
+
+    private @Nullable Viewer usedBy;
+    private long usedIndex = -1;
     boolean isClosing;
     boolean isClosed;
 
@@ -58,6 +69,28 @@ final class AssociationState {
         }
         return visible.contains(volume.id())
                 || (Visibility.isVisible(view, id.host(), volume) && visible.add(volume.id()));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an unchanged viewer is the same instance
+    boolean hasUsed(ControlState view, VolumeId volume, boolean isWrite) {
+        if (view.index() != usedIndex) {
+            usedIndex = view.index();
+            ReportedSession session = port.reported();
+            Viewer viewer =
+                    session == null || !ViewReporter.isActive(view)
+                            ? null
+                            : view.mappingBook().viewer(session.id().viewer());
+            if (viewer != usedBy) {
+                usedBy = viewer;
+                used.clear();
+            }
+        }
+        Boolean hasWritten = used.get(volume);
+        return hasWritten != null && (hasWritten || !isWrite);
+    }
+
+    void onUsed(VolumeId volume, boolean isWrite) {
+        used.merge(volume, isWrite, Boolean::logicalOr);
     }
 
     /** Sends an event to the front end, unless the association is closing. */

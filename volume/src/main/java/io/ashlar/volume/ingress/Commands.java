@@ -74,6 +74,7 @@ final class Commands {
     private final Controls controls;
     private final Servings servings;
     private final InFlight inFlight;
+    private final UseGate uses;
     private final WriteGate gate;
     private final CopyPoints copyPoints;
     private final CopyReads copyReads;
@@ -96,10 +97,12 @@ final class Commands {
             CopyPoints copyPoints,
             CopyReads copyReads,
             NodeLoad load,
+            UseGate uses,
             Consumer<Runnable> afterEventsDelivered) {
         this.afterEventsDelivered = afterEventsDelivered;
         this.copyPoints = copyPoints;
         this.copyReads = copyReads;
+        this.uses = uses;
         this.context = context;
         this.controls = controls;
         this.servings = servings;
@@ -128,8 +131,26 @@ final class Commands {
             return;
         }
         command.association().commands.put(command.number, command);
-        if (inFlight.reserve(command)) {
+        boolean isWrite = command.writeRange != null;
+        if (!uses.isOpen(command.association(), command.volume(), isWrite)) {
+            uses.await(
+                    command.association(),
+                    command.volume(),
+                    isWrite,
+                    error -> onUseRecorded(command, error));
+        } else if (inFlight.reserve(command)) {
             gate.submit(command);
+        }
+    }
+
+    private void onUseRecorded(PendingCommand command, @Nullable IoError error) {
+        if (command.isEnding) {
+            return; // the abort or close completes it
+        }
+        if (error != null) {
+            reject(command, error);
+        } else if (inFlight.reserve(command)) {
+            resume(command);
         }
     }
 
@@ -149,7 +170,7 @@ final class Commands {
                 : Visibility.refusal(view, association.id.host(), volume, command.request);
     }
 
-    /** Continues a command that has waited for memory. The view may have changed meanwhile. */
+    /** Continues a command that has waited. The view may have changed meanwhile. */
     private void resume(PendingCommand command) {
         IoError refusal = check(command);
         if (refusal == null) {

@@ -74,6 +74,9 @@ final class ConnectionPort implements HostConnection {
     @Override
     public void received(int bytes, boolean queueEmpty) {
         assert shard.isCurrent();
+        if (bytes > 0) {
+            association.onHeard();
+        }
         marks.onReceived(bytes, queueEmpty, context.tickets().arrivals());
     }
 
@@ -152,6 +155,11 @@ final class ConnectionPort implements HostConnection {
             ingress.context().shard().execute(() -> ingress.submit(command));
         }
         return command.number;
+    }
+
+    /** Whether its protocol obliges every host to answer. Any thread. */
+    boolean answersAllPings() {
+        return proof instanceof ConnectionProof.Pings;
     }
 
     private boolean answersPings() {

@@ -16,6 +16,7 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.AssociationId;
+import io.ashlar.volume.IoError;
 import io.ashlar.volume.LoopShare;
 import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.VolumeSettings;
@@ -34,6 +35,7 @@ import io.ashlar.volume.rules.FenceRules.Rule;
 import io.ashlar.volume.rules.Visibility;
 import io.ashlar.volume.statistics.VolumeCounters;
 import io.ashlar.volume.statistics.VolumeTotals;
+import io.ashlar.volume.views.ViewReporter;
 import io.ashlar.volume.wire.Post;
 import io.ashlar.volume.wire.ToIngress;
 import io.ashlar.volume.wire.ToOwner;
@@ -59,6 +61,7 @@ public final class Ingress {
     private final IngressContext context;
     private final Controls controls;
     private final Servings servings;
+    private final UseGate uses;
     private final Commands commands;
     private final MoveRequests moves;
     private final LayerChanges layerChanges;
@@ -84,6 +87,7 @@ public final class Ingress {
             LoopShare share,
             TicketBook tickets,
             NodeLoad load,
+            ViewReporter reporter,
             Post post,
             MetadataClient metadata,
             VolumeSettings settings,
@@ -109,6 +113,7 @@ public final class Ingress {
         this.layerChanges = new LayerChanges(context);
         this.copyPoints = new CopyPoints(metadata, layerChanges, nonces, keys);
         this.poolMover = new PoolMover(context, layerChanges, copyPoints);
+        this.uses = new UseGate(context, reporter);
         this.commands =
                 new Commands(
                         context,
@@ -117,6 +122,7 @@ public final class Ingress {
                         copyPoints,
                         new CopyReads(context, groups),
                         load,
+                        uses,
                         this::afterEventsDelivered);
         this.moves = new MoveRequests(context, servings);
         this.counts = new TotalsQueries(context);
@@ -159,6 +165,15 @@ public final class Ingress {
 
     void submit(PendingCommand command) {
         commands.submit(command);
+    }
+
+    void use(AssociationState association, VolumeId volume, Consumer<@Nullable IoError> done) {
+        uses.await(association, volume, false, done);
+    }
+
+    /** The node has reported uses of volumes. */
+    public void onReported() {
+        uses.review();
     }
 
     void abort(PendingCommand command, Runnable done) {
@@ -470,6 +485,7 @@ public final class Ingress {
         servings.onView(view);
         resets.onView(view);
         commands.onView(view);
+        uses.review();
         controls.resend();
         moves.completeServed();
         poolMover.advance(view);
@@ -478,6 +494,7 @@ public final class Ingress {
     public void onTimer() {
         controls.onTimer();
         commands.onTimer();
+        uses.review();
         poolMover.advance(context.metadata().state());
         long now = context.clock().nanos();
         if (now - pausedNanos >= context.settings().ticketInterval().toNanos() / 2) {

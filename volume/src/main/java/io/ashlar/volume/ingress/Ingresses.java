@@ -7,6 +7,8 @@ import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.LoopShare;
 import io.ashlar.volume.ingress.context.IngressContext;
+import io.ashlar.volume.views.ReportedSession;
+import io.ashlar.volume.views.ViewReporter;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -16,6 +18,7 @@ import java.util.function.Consumer;
  */
 public final class Ingresses {
     private final List<Ingress> all;
+    private final ViewReporter reporter;
 
     /** Owned by the first loop. */
     private long associationCount;
@@ -23,8 +26,13 @@ public final class Ingresses {
     /**
      * @param all indexed by loop number
      */
-    public Ingresses(List<Ingress> all) {
+    public Ingresses(List<Ingress> all, ViewReporter reporter) {
         this.all = List.copyOf(all);
+        this.reporter = reporter;
+    }
+
+    ViewReporter reporter() {
+        return reporter;
     }
 
     List<Ingress> all() {
@@ -51,6 +59,9 @@ public final class Ingresses {
             Shard shard,
             Consumer<Association> done) {
         AssociationPort port = new AssociationPort(this, id, ++associationCount, listener, shard);
+        if (port.reported() instanceof ReportedSession session) {
+            reporter.onOpened(session);
+        }
         port.onAllIngresses(Ingress::enter, () -> done.accept(port));
     }
 }

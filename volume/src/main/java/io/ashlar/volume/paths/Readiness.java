@@ -69,7 +69,7 @@ public final class Readiness {
     /** Called at the start, and then about every heartbeat interval. */
     public void onTimer() {
         wasConnected |= isReady() && !connectivity.isIsolated();
-        if (hasCaughtUp && staysIsolated() && !servesAlone()) {
+        if (hasCaughtUp && staysIsolated() && !servesAlone(metadata.state(), self)) {
             closePaths();
         } else if (!isCatchingUp && (refusesHosts || !hasCaughtUp)) {
             isCatchingUp = true;
@@ -86,8 +86,7 @@ public final class Readiness {
      * Whether this node owns a volume and has the only in-sync replicas of its pool, as the last of
      * two servers has. It then serves without a majority, and no other node could.
      */
-    private boolean servesAlone() {
-        ControlState view = metadata.state();
+    public static boolean servesAlone(ControlState view, ProcessId self) {
         Set<Integer> pools = new HashSet<>();
         for (VolumeRecord volume : view.volumes().values()) {
             if (volume.owner().equals(self)) {

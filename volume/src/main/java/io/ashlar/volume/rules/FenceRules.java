@@ -106,7 +106,9 @@ public record FenceRules(Set<Rule> off) {
         /**
          * An unmap is confirmed only when the host's admitted parts have completed ("Mappings").
          */
-        UNMAP_DRAIN
+        UNMAP_DRAIN,
+        /** A host's first command to a volume waits until its use is recorded ("Stale views"). */
+        USE_RECORDED
     }
 
     /** The production rules. */

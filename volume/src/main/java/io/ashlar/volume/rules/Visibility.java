@@ -6,6 +6,7 @@ import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.hosts.MappingTarget;
 import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.HostAccess;
 import io.ashlar.metadata.volumes.Durability;
 import io.ashlar.metadata.volumes.ImportRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -13,6 +14,7 @@ import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.VolumeInfo;
 import java.util.Collections;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -29,7 +31,7 @@ public final class Visibility {
      */
     public static SortedMap<Integer, VolumeInfo> volumes(ControlState view, String host) {
         SortedMap<Integer, VolumeInfo> visible = new TreeMap<>();
-        if (isFenced(view, host)) {
+        if (HostAccess.isFenced(view, host)) {
             return Collections.emptySortedMap();
         }
         SortedSet<VolumeId> mapped = new TreeSet<>();
@@ -49,6 +51,10 @@ public final class Visibility {
                         volume.anyHostLun(), info(view, volume, MappingTarget.ANY_HOST));
             }
         }
+        Set<VolumeId> keptOut = HostAccess.staleVolumes(view, host);
+        if (!keptOut.isEmpty()) {
+            visible.values().removeIf(each -> keptOut.contains(each.id()));
+        }
         return Collections.unmodifiableSortedMap(visible);
     }
 
@@ -58,18 +64,7 @@ public final class Visibility {
             ImportRecord running = view.imports().running().get(volume.id());
             return running != null && running.host().equals(host);
         }
-        if (view.isOffline(volume.id()) || isFenced(view, host)) {
-            return false;
-        }
-        if (volume.anyHostLun() >= 0) {
-            return true;
-        }
-        for (Mapping mapping : view.mappingsOf(host).values()) {
-            if (mapping.volume().equals(volume.id())) {
-                return true;
-            }
-        }
-        return false;
+        return HostAccess.sees(view, host, volume);
     }
 
     /** Why a host that sees a volume may not send it this request; null if it may. */
@@ -104,11 +99,6 @@ public final class Visibility {
             }
         }
         return view.mappingBook().modeOf(volume.id(), MappingTarget.ANY_HOST).isReadOnly();
-    }
-
-    private static boolean isFenced(ControlState view, String host) {
-        SortedSet<String> fenced = view.mappingBook().fencedHosts();
-        return !fenced.isEmpty() && fenced.contains(view.knownName(host));
     }
 
     private static VolumeInfo info(ControlState view, VolumeRecord volume, MappingTarget target) {

@@ -69,6 +69,7 @@ import io.ashlar.volume.rules.Visibility;
 import io.ashlar.volume.statistics.IoSample;
 import io.ashlar.volume.statistics.VolumeCounters;
 import io.ashlar.volume.statistics.VolumeStatistics;
+import io.ashlar.volume.views.ViewReporter;
 import io.ashlar.volume.wire.PoolDemand;
 import io.ashlar.volume.wire.PoolLoad;
 import io.ashlar.volume.wire.Post;
@@ -131,6 +132,7 @@ public final class VolumeNode {
     private final LatencyControl latencies;
     private final Ingresses ingresses;
     private final Liveness liveness;
+    private final ViewReporter reporter;
     private final Readiness readiness;
     private final SpaceWatch spaceWatch;
     private final OwnershipSupervisor supervisor;
@@ -190,6 +192,8 @@ public final class VolumeNode {
         this.ticks = new IssuedTicks(clock, ageMaxNanos);
         this.tickets = new TicketBook(clock, ageMaxNanos);
         this.liveness = new Liveness(self, clock, settings.pathSilenceMax().toNanos());
+        this.reporter =
+                new ViewReporter(self, clock, shard, metadata, liveness::alive, this::onReported);
         PoolQuotas quotas = new PoolQuotas();
         this.shares = new PoolShares(clock, quotas, settings.ticketInterval().toNanos());
         this.latencies = new LatencyControl(clock, quotas, settings.ticketInterval().toNanos());
@@ -199,7 +203,7 @@ public final class VolumeNode {
         for (int i = 0; i < shards.size(); i++) {
             loops.add(newLoop(shards.get(i), new LoopShare(i, shards.size()), shared));
         }
-        this.ingresses = new Ingresses(loops.stream().map(VolumeLoop::ingress).toList());
+        this.ingresses = new Ingresses(loops.stream().map(VolumeLoop::ingress).toList(), reporter);
         this.readiness =
                 new Readiness(
                         self, shard, metadata, connectivity, rules, loops.getFirst().ingress());
@@ -268,6 +272,7 @@ public final class VolumeNode {
                         share,
                         tickets,
                         shared.load,
+                        reporter,
                         post,
                         metadata,
                         settings,
@@ -344,6 +349,10 @@ public final class VolumeNode {
         loops.get(loop).onView(view);
     }
 
+    private void onReported() {
+        loops.forEach(loop -> loop.shard().execute(loop.ingress()::onReported));
+    }
+
     private void onTimer() {
         if (isStopped) {
             return;
@@ -385,6 +394,7 @@ public final class VolumeNode {
             loop.shard().execute(loop::onTimer);
         }
         readiness.onTimer();
+        reporter.onTimer();
         supervisor.onTimer();
         spaceWatch.check(freePercent.getAsInt());
     }

@@ -241,6 +241,16 @@ GROUPS_UNAVAILABLE:
   confirm: >-
     `ashlar status` shows 0 unavailable groups.
 
+HOST_KEPT_OUT:
+  cause: >-
+    A failover or a driver has given a volume back to a host that may have a [stale view](hosts.md#stale-views) of it.
+  effect: The host does not see the volume, although it is mapped.
+  remedy: >-
+    [Remove the host's old device](hosts.md#cleaning-up-a-host). A connected host sees the volume about 30 s later. If
+    the host cannot show that, as after a crash of QEMU, repeat `ashlar volume map` with `--assume-detached`.
+  confirm: >-
+    The host finds the volume in a rescan.
+
 HOST_PATHS_LOST:
   cause: >-
     A connected host has had [no path](monitoring.md#lost-paths) for a minute to a node that it used before, although

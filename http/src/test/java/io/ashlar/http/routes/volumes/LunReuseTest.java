@@ -2,12 +2,10 @@ package io.ashlar.http.routes.volumes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.VolumeId;
 import io.ashlar.http.routes.ApiFixture;
-import io.ashlar.metadata.hosts.HostCommand;
-import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.hosts.ViewReport;
+import io.ashlar.testsupport.ReportedHost;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,6 +20,9 @@ import tools.jackson.databind.JsonNode;
 class LunReuseTest extends ApiFixture {
     private static final String HOST = "iqn.2027-01.test:a";
     private static final String OTHER = "iqn.2027-01.test:b";
+
+    private final ReportedHost host = ReportedHost.ofIscsi(metadata, HOST);
+    private final ReportedHost other = ReportedHost.ofIscsi(metadata, OTHER);
 
     @BeforeEach
     void createHosts() {
@@ -66,23 +67,31 @@ class LunReuseTest extends ApiFixture {
                                                 .map(next -> Arguments.of(way, former, next))));
     }
 
+    /** Like {@link #map}, and the host then reads the volume. */
+    private int mapUsed(String target, String volume) {
+        int lun = map(target, volume);
+        (target.equals("other") ? other : host).reads(3, volume);
+        return lun;
+    }
+
     @ParameterizedTest
     @MethodSource("losses")
-    void aLostLunIsSkippedOnlyIfItsHostHadASession(String way, String former, String next) {
+    void aLostLunIsSkippedUntilItsHostLogsOut(String way, String former, String next) {
         assertThat(map(former, "unused")).isZero();
         lose(way, former, "unused");
-        assertThat(map(former, "used")).isZero();
-        initiators.put(3, List.of(HOST));
+        assertThat(mapUsed(former, "used")).isZero();
         lose(way, former, "used");
-        initiators.clear();
-
+        host.session(3, ViewReport.Event.LOST);
         assertThat(map(next, "next")).isOne();
+
+        host.session(3, ViewReport.Event.LOGGED_OUT);
+        assertThat(map(next, "last")).isZero();
     }
 
     @Test
     void volumesAndClonesThatAreCreatedForEveryHostSkipItToo() {
         map("any", "a");
-        initiators.put(2, List.of("iqn.2027-01.test:unknown"));
+        ReportedHost.ofIscsi(metadata, "iqn.2027-01.test:unknown").reads(2, "a");
         lose("trash", "any", "a");
 
         assertThat(
@@ -95,18 +104,16 @@ class LunReuseTest extends ApiFixture {
                                 .path("anyHostLun")
                                 .asInt())
                 .isEqualTo(2);
-        assertThat(
-                        succeed("POST", "volumes", "{'name': 'd', 'size': '1MiB', 'lun': 0}")
-                                .path("anyHostLun")
-                                .asInt())
-                .isZero();
+        String fixed = "{\"name\": \"d\", \"size\": \"1MiB\", \"lun\": 0}";
+        assertThat(failure(send("POST", "/v1/volumes", fixed), 409).code()).isEqualTo("stale_view");
+        assertThat(query("POST", "/v1/volumes", "assumeDetached=true", fixed).status())
+                .isEqualTo(201);
     }
 
     @Test
     void theSessionsAndLunsOfOtherHostsDoNotMatter() {
-        initiators.put(2, List.of(OTHER));
         map("host", "a");
-        map("other", "b");
+        mapUsed("other", "b");
         lose("unmap", "host", "a");
         lose("unmap", "other", "b");
 
@@ -114,32 +121,8 @@ class LunReuseTest extends ApiFixture {
     }
 
     @Test
-    void aNodeThatIsDownOrHasRestartedMayHaveHadASession() {
-        map("host", "a");
-        down.add(3);
-        lose("unmap", "host", "a");
-        down.clear();
-        assertThat(map("host", "b")).isOne();
-        initiators.put(2, null);
-        lose("unmap", "host", "b");
-
-        assertThat(map("host", "c")).isEqualTo(2);
-    }
-
-    @Test
-    void aLossThatNobodyHasReviewedStaysHeld() {
-        map("host", "a");
-        map("host", "b");
-        metadata.apply(new HostCommand.UnmapVolume(HOST, new VolumeId(1)));
-        lose("unmap", "host", "b");
-
-        assertThat(List.of(map("host", "c"), map("host", "d"))).containsExactly(1, 2);
-    }
-
-    @Test
     void aHostThatLeavesItsGroupOrIsDeletedKeepsItsDevices() {
-        map("group", "a");
-        initiators.put(2, List.of(HOST));
+        mapUsed("group", "a");
         succeed("DELETE", "host-groups/g/hosts/" + HOST, "");
         lose("unmap", "group", "a");
         succeed("DELETE", "hosts/" + HOST, "");
@@ -149,8 +132,7 @@ class LunReuseTest extends ApiFixture {
 
     @Test
     void theSameVolumeGetsItsLunAgain() {
-        initiators.put(2, List.of(HOST));
-        map("host", "a");
+        mapUsed("host", "a");
         lose("unmap", "host", "a");
         assertThat(succeed("PUT", mapping("host", "a"), "{}").path("lun").asInt()).isZero();
         lose("trash", "host", "a");
@@ -171,33 +153,24 @@ class LunReuseTest extends ApiFixture {
                 .contains("volume a is not LUN 0", "volume b", "ashlar volume map a");
 
         lose("trash", target, "b");
-        map(target, "c");
-        initiators.put(2, List.of(HOST));
+        mapUsed(target, "c");
         lose("now", target, "c");
         JsonNode restored = succeed("POST", "trash/b/restore", "{}");
         assertThat(restored.path("mappings")).isEmpty();
-        assertThat(restored.at("/notes/0").asString()).contains("another volume's device");
+        assertThat(restored.at("/notes/0").asString()).contains("the device of another volume");
     }
 
     @Test
-    void aLargeDeletionIsHeldForADayAndTheNewestLossesForGood() {
-        initiators.put(2, List.of(HOST));
-        IntStream.range(0, 150).forEach(i -> map("host", "v" + i));
+    void noNumberOfLaterLossesFreesALun() {
+        IntStream.range(0, 150).forEach(i -> mapUsed("host", "v" + i));
         IntStream.range(0, 150).forEach(i -> lose("unmap", "host", "v" + i));
-        assertThat(map("host", "today")).isEqualTo(150);
 
-        metadata.apply(
-                new HostCommand.ReviewLuns(
-                        0, 0, new TreeSet<>(), System.currentTimeMillis() + 90_000_000));
-        assertThat(metadata.state().mappingBook().heldLuns().get(HOST))
-                .hasSize(Limits.FREED_LUNS_MAX);
-        assertThat(map("host", "tomorrow")).isZero();
+        assertThat(map("host", "next")).isEqualTo(150);
     }
 
     @Test
     void aDeletedHostHoldsNoLunOfOtherHosts() {
-        initiators.put(2, List.of(HOST));
-        map("host", "a");
+        mapUsed("host", "a");
         lose("unmap", "host", "a");
         succeed("DELETE", "host-groups/g/hosts/" + HOST, "");
         succeed("DELETE", "hosts/" + HOST, "");
@@ -209,35 +182,14 @@ class LunReuseTest extends ApiFixture {
     @ParameterizedTest
     @ValueSource(strings = {"any", "group", "host"})
     void aVolumeThatWasGivenAHeldLunIsRestoredToIt(String former) {
-        initiators.put(2, List.of(HOST));
-        map(former, "a");
+        mapUsed(former, "a");
         lose("now", former, "a");
         succeed("POST", "volumes", "{'name': 'b', 'size': '1MiB'}");
-        succeed("PUT", mapping("host", "b"), "{'lun': 0}");
+        String path = "/v1/" + mapping("host", "b");
+        assertThat(query("PUT", path, "assumeDetached=true", "{\"lun\": 0}").status())
+                .isEqualTo(200);
         lose("trash", "host", "b");
         assertThat(succeed("POST", "trash/b/restore", "{}").at("/mappings/0/lun").asInt(-1))
                 .isZero();
-    }
-
-    @Test
-    void aConcurrentReviewDoesNotKeepTheLunOfAnIdleHost() {
-        map("host", "a");
-        long before = metadata.state().index();
-        metadata.apply(new HostCommand.UnmapVolume(HOST, new VolumeId(1)));
-        long lost = metadata.state().index();
-        metadata.apply(new HostCommand.ReviewLuns(lost, lost, new TreeSet<>(), 1));
-        metadata.apply(new HostCommand.ReviewLuns(before, lost, new TreeSet<>(List.of(HOST)), 1));
-        assertThat(map("host", "b")).isZero();
-    }
-
-    @Test
-    void aHostThatJoinsAGroupAtAHeldLunIsWarned() {
-        initiators.put(2, List.of(OTHER));
-        map("other", "a");
-        map("group", "b");
-        lose("unmap", "other", "a");
-        assertThat(succeed("PUT", "host-groups/g/hosts/" + OTHER, "").at("/notes/0").asString())
-                .contains("LUN 0", OTHER, "volume b");
-        assertThat(succeed("PUT", "host-groups/g/hosts/" + HOST, "").hasNonNull("notes")).isFalse();
     }
 }

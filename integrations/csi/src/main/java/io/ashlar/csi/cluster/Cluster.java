@@ -248,19 +248,24 @@ public final class Cluster {
                         : Api.removeDhchap(host, false));
     }
 
-    /** Returns the LUN, which is none that the host has lost recently. */
+    /**
+     * Returns the LUN, which is none that the host has lost recently. After a forced detach, the
+     * host sees the volume only once it has removed its old device, which staging does first.
+     */
     public int map(UUID volume, String host, boolean isReadOnly, boolean isExclusive) {
         var request =
                 new Schemas.MapVolume(null, isReadOnly, isExclusive, /* avoidLunReuse= */ true);
-        return api.call(Api.mapVolume(host, id(volume), request)).lun();
+        return api.call(Api.mapVolume(host, id(volume), request).keepOut()).lun();
     }
 
     /**
      * Returns when none of the host's I/O can reach the volume, also if the mapping was removed
      * earlier.
+     *
+     * @param isDetached whether the host is known to have removed its device
      */
-    public void unmap(UUID volume, String host) {
-        delete(Api.unmapVolume(host, id(volume)));
+    public void unmap(UUID volume, String host, boolean isDetached) {
+        delete(Api.unmapVolume(host, id(volume)).detached(isDetached));
     }
 
     private void delete(Call<?> call) {

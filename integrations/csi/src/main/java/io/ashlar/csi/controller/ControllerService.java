@@ -1,6 +1,7 @@
 package io.ashlar.csi.controller;
 
 import io.ashlar.csi.cluster.Cluster;
+import io.ashlar.csi.kubernetes.NodeVolumes;
 import io.ashlar.csi.rpc.Calls;
 import io.ashlar.csi.rpc.KeyLocks;
 import io.ashlar.csi.v1.ControllerGetCapabilitiesResponse;
@@ -23,11 +24,13 @@ public final class ControllerService implements BindableService {
 
     /**
      * @param secrets empty if nodes do not authenticate
+     * @param nodes empty outside Kubernetes
      */
-    public ControllerService(Cluster cluster, Optional<HostSecrets> secrets) {
+    public ControllerService(
+            Cluster cluster, Optional<HostSecrets> secrets, Optional<NodeVolumes> nodes) {
         this.cluster = cluster;
         var volumes = new Volumes(cluster);
-        var mappings = new Mappings(cluster, secrets);
+        var mappings = new Mappings(cluster, secrets, nodes);
         var snapshots = new Snapshots(cluster);
         calls.constant(ControllerGrpc.getControllerGetCapabilitiesMethod(), capabilities());
         calls.query(ControllerGrpc.getValidateVolumeCapabilitiesMethod(), volumes::validate);

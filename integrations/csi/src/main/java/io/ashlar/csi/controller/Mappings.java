@@ -2,6 +2,7 @@ package io.ashlar.csi.controller;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.csi.cluster.Cluster;
+import io.ashlar.csi.kubernetes.NodeVolumes;
 import io.ashlar.csi.model.Access;
 import io.ashlar.csi.model.Attachment;
 import io.ashlar.csi.model.Ids;
@@ -23,7 +24,7 @@ import java.util.UUID;
  * Publishes volumes to nodes. A single-node volume has an exclusive mapping, so the cluster itself
  * refuses a second node until the first is unmapped and fenced.
  */
-record Mappings(Cluster cluster, Optional<HostSecrets> secrets) {
+record Mappings(Cluster cluster, Optional<HostSecrets> secrets, Optional<NodeVolumes> nodeVolumes) {
 
     static List<NodeId> nodesOf(Schemas.Volume volume, String project) {
         return volume.mappings().stream()
@@ -73,10 +74,14 @@ record Mappings(Cluster cluster, Optional<HostSecrets> secrets) {
         Ids.findVolume(request.getVolumeId())
                 .ifPresent(volume -> {
                     for (NodeId node : nodes(volume, request.getNodeId(), project)) {
+                        boolean isClean =
+                                nodeVolumes
+                                        .filter(all -> all.hasUnstaged(node, request.getVolumeId()))
+                                        .isPresent();
                         // The request does not name the protocol. A mapping that is gone may still
                         // need its fence.
                         for (Protocol protocol : Protocol.values()) {
-                            cluster.unmap(volume, node.initiator(protocol, project));
+                            cluster.unmap(volume, node.initiator(protocol, project), isClean);
                         }
                     }
                 });

@@ -87,6 +87,12 @@ public interface ScsiTask {
     /** Reads the volume's reservations, linearizably. Empty if the cluster is unreachable. */
     void reservations(VolumeId volume, Consumer<Optional<ReservationTable>> done);
 
+    /** Runs {@code next} once the host's use of the volume is recorded, or fails the task. */
+    void use(VolumeId volume, Runnable next);
+
+    /** Reports that the host addresses a LUN at which it sees no volume. */
+    void onUnknownUnit();
+
     /** Looks up a copy point, as in {@link io.ashlar.volume.Association#copyPoint}. */
     void copyPoint(VolumeId volume, long number, Consumer<Optional<CopyPoint>> done);
 

@@ -5,6 +5,7 @@ import io.ashlar.common.PgId;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Versions;
+import io.ashlar.metadata.hosts.views.AssumedViews;
 import io.ashlar.metadata.jobs.rules.JobRules;
 import io.ashlar.metadata.jobs.rules.VolumeJobs;
 import io.ashlar.metadata.model.Command;
@@ -83,6 +84,7 @@ public final class UpgradeRules {
         next = command.format() >= 3 ? VolumeJobs.withoutOrphans(next) : next;
         if (!step.isVersion6() && step.on(next).isVersion6()) {
             next = JobRules.scrubAfterUpgrade(step.on(withCatchUpsEnded(next, step.index())));
+            next = AssumedViews.recorded(next, step.index());
         }
         return step.applied(next);
     }

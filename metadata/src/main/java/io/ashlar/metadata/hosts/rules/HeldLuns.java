@@ -28,9 +28,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Keeps automatic assignments off the LUNs that hosts have lost, from format version 5 on. Every
- * loss holds its LUN. The node that has served the request then releases it if the host had no
- * session, so a failure in between leaves it held.
+ * Keeps automatic assignments off the LUNs at which hosts may have other devices. From format
+ * version 6 on, the viewers have these. In version 5, every loss holds its LUN until a review.
  */
 public final class HeldLuns {
     public static final String EVERY_HOST = MappingTarget.ANY_HOST.name();
@@ -162,7 +161,7 @@ public final class HeldLuns {
         Map<Integer, HeldLun> ofEveryHost = new TreeMap<>();
         held.getOrDefault(EVERY_HOST, List.of()).forEach(each -> ofEveryHost.put(each.lun(), each));
         Map<Integer, Integer> hostsWithNewer = new TreeMap<>();
-        BitSet luns = new BitSet();
+        BitSet luns = ofViewers(state.mappingBook(), target, hosts, volume);
         for (String host : hosts) {
             for (HeldLun own : held.getOrDefault(host, List.of())) {
                 HeldLun common = ofEveryHost.get(own.lun());
@@ -181,6 +180,18 @@ public final class HeldLuns {
                 luns.set(lun);
             }
         });
+        return luns;
+    }
+
+    private static BitSet ofViewers(
+            MappingBook book, MappingTarget target, Collection<String> hosts, VolumeId volume) {
+        BitSet luns = new BitSet();
+        (target.equals(MappingTarget.ANY_HOST)
+                        ? book.viewers().values().stream()
+                        : hosts.stream().flatMap(host -> book.viewersOf(host).values().stream()))
+                .flatMap(viewer -> viewer.luns().entrySet().stream())
+                .filter(each -> !each.getValue().volume().equals(volume))
+                .forEach(each -> luns.set(each.getKey()));
         return luns;
     }
 }

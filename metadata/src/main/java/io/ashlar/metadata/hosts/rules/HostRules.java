@@ -7,6 +7,7 @@ import io.ashlar.metadata.hosts.HostGroup;
 import io.ashlar.metadata.hosts.HostRecord;
 import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.hosts.MappingTarget;
+import io.ashlar.metadata.hosts.views.ViewReports;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.model.SortedMaps;
@@ -57,6 +58,8 @@ public final class HostRules {
             case HostCommand.FenceHost c -> MappingRules.fence(step, c);
             case HostCommand.SetHostSite c -> setSite(step, c);
             case HostCommand.ReviewLuns c -> HeldLuns.review(step, c);
+            case HostCommand.ReportViews c -> ViewReports.apply(step, c);
+            case HostCommand.WithViewPolicy c -> step.under(c.policy()).nested(c.change());
             case HostCommand.KeepMappings c -> MappingRules.keepMappings(step, c);
         };
     }

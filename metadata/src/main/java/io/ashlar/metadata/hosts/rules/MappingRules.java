@@ -7,6 +7,7 @@ import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.hosts.MappingBook;
 import io.ashlar.metadata.hosts.MappingMode;
 import io.ashlar.metadata.hosts.MappingTarget;
+import io.ashlar.metadata.hosts.views.StaleViews;
 import io.ashlar.metadata.model.SortedMaps;
 import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
@@ -63,12 +64,27 @@ public final class MappingRules {
                     case ANY_HOST ->
                             HostRules.mapToEvery(step, new HostCommand.MapToEveryHost(volume, lun));
                 };
+        if (isMapped) {
+            return result.with(
+                    StaleViews.withKeptOutReviewed(
+                            step, result.state(), volume, host -> includes(state, target, host)));
+        }
         if (command.mode().equals(MappingMode.DEFAULT)) {
             return result;
         }
         var entry = new MappingBook.Entry((int) result.value(), command.mode());
         return result.with(
                 result.state().withMappingBook(state.mappingBook().with(volume, target, entry)));
+    }
+
+    private static boolean includes(ControlState state, MappingTarget target, String host) {
+        return switch (target.kind()) {
+            case HOST -> target.name().equals(host);
+            case GROUP ->
+                    state.hostGroups().get(target.name()) instanceof HostGroup group
+                            && group.hosts().contains(host);
+            case ANY_HOST -> true;
+        };
     }
 
     static Result fence(Step step, HostCommand.FenceHost command) {

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.projects.rules;
 
+import io.ashlar.metadata.hosts.views.ViewRefusals;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.Outcome.Reason;
@@ -50,7 +51,9 @@ final class ProjectScope {
         // The enclosing command checks the quotas, so that their rejections keep their text.
         Result result = step.withoutQuotas().attempt(inner -> inner.nested(qualified));
         if (result.outcome() instanceof Outcome.Rejected rejected) {
-            throw conflict(rejected.reason());
+            throw namesOwnHost(view, rejected)
+                    ? new Rejection(rejected.reason(), rejected.message())
+                    : conflict(rejected.reason());
         }
         if (!createsOnlyIn(project, new StateChange(state, result.state()))) {
             throw forbidden();
@@ -61,6 +64,13 @@ final class ProjectScope {
         }
         result = result.with(result.state().withProjects(projects));
         return step.isVersion3() ? SettingRules.ofProject(step, qualified, result) : result;
+    }
+
+    /** The first pass has no views of hosts. */
+    private static boolean namesOwnHost(ControlState view, Outcome.Rejected rejected) {
+        return rejected.reason() == Reason.STALE_VIEW
+                && view.hosts()
+                        .containsKey(view.knownName(ViewRefusals.initiatorIn(rejected.message())));
     }
 
     /** Fails for a command with a name that {@link QualifiedNames} does not know. */

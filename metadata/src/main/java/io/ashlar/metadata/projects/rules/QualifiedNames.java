@@ -23,6 +23,8 @@ final class QualifiedNames {
     private Command of(Command command) {
         return switch (command) {
             case HostCommand.KeepMappings(var change) -> new HostCommand.KeepMappings(of(change));
+            case HostCommand.WithViewPolicy(var policy, var change) ->
+                    new HostCommand.WithViewPolicy(policy, of(change));
             case VolumeCommand.CreateVolume c -> c.withName(of(c.name()));
             case SnapshotCommand.CreateForEveryHost(var volume) ->
                     new SnapshotCommand.CreateForEveryHost(of(volume));

@@ -117,6 +117,9 @@ public final class SettingRules {
         if (command instanceof HostCommand.KeepMappings(var change)) {
             return ofProject(step, change, result);
         }
+        if (command instanceof HostCommand.WithViewPolicy(_, var change)) {
+            return ofProject(step, change, result);
+        }
         String problem = problem(step.state(), command);
         if (problem != null) {
             throw new Rejection(Reason.FORBIDDEN, problem);

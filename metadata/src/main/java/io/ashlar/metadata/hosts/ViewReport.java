@@ -1,0 +1,35 @@
+package io.ashlar.metadata.hosts;
+
+import io.ashlar.common.VolumeId;
+
+/** What a node reports about its hosts' sessions; see {@link HostCommand.ReportViews}. */
+public final class ViewReport {
+    private ViewReport() {}
+
+    /** A session on the reporting node; see {@link Viewer.Session}. */
+    public record SessionId(ViewerId viewer, String isid) {}
+
+    /**
+     * The first command, or the first write, of a session to a volume.
+     *
+     * @param lun -1 for NVMe
+     */
+    public record Use(SessionId session, VolumeId volume, int lun, boolean isWrite) {}
+
+    /** A session has begun or ended. */
+    public record Change(SessionId session, Event event) {}
+
+    /** The kinds of {@link Change}. */
+    public enum Event {
+        OPENED,
+        LOST,
+        LOGGED_OUT
+    }
+
+    /**
+     * A host has stayed connected without addressing a volume that it has lost.
+     *
+     * @param cutOffIndex that of its view during the observation
+     */
+    public record Quiet(ViewerId viewer, VolumeId volume, long cutOffIndex) {}
+}

@@ -1,0 +1,96 @@
+package io.ashlar.metadata.hosts.views;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.common.ProcessId;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.HostView;
+import io.ashlar.metadata.hosts.MappingBook;
+import io.ashlar.metadata.hosts.ViewReport;
+import io.ashlar.metadata.hosts.Viewer;
+import io.ashlar.metadata.hosts.ViewerId;
+import io.ashlar.metadata.model.SortedMaps;
+import io.ashlar.metadata.rules.Rejection;
+import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.rules.Step;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.HostAccess;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import java.util.Set;
+
+/** Applies what the nodes report. An entry that no longer fits the state is skipped. */
+public final class ViewReports {
+    private ViewReports() {}
+
+    public static Result apply(Step step, HostCommand.ReportViews report) {
+        ProcessId process = report.process();
+        if (!step.node(process.node()).process().equals(process)) {
+            throw Rejection.stale(process + " was replaced; nothing needs to be done");
+        }
+        ControlState state = step.state();
+        for (ViewReport.Use use : report.uses()) {
+            state = used(step, state, process, use);
+        }
+        MappingBook book = state.mappingBook();
+        for (ViewReport.Change change : report.changes()) {
+            book = ViewerSessions.changed(book, process, change, step.index());
+        }
+        for (ViewReport.Quiet quiet : report.quiet()) {
+            book = withQuiet(book, process.node(), quiet, report.aliveNodes());
+        }
+        return step.applied(state.withMappingBook(book));
+    }
+
+    private static ControlState used(
+            Step step, ControlState state, ProcessId process, ViewReport.Use use) {
+        ViewerId id = use.session().viewer();
+        VolumeId volume = use.volume();
+        VolumeRecord record = state.volumes().get(volume);
+        if (record == null
+                || !HostAccess.sees(state, id.initiator(), record)
+                || (id.usesLuns()
+                        && !volume.equals(HostAccess.volumeAt(state, id.initiator(), use.lun())))) {
+            return state;
+        }
+        MappingBook book = ViewerSessions.withRoomFor(state.mappingBook(), id);
+        Viewer viewer = ViewerSessions.opened(book.viewer(id), process, use.session().isid());
+        HostView view = viewer.views().get(volume);
+        viewer =
+                viewer.withView(
+                        volume,
+                        view == null
+                                ? HostView.begun(step.index(), use.isWrite())
+                                : HostView.begun(
+                                        view.sinceIndex(), view.isWriter() || use.isWrite()));
+        Viewer.Device device = viewer.luns().get(use.lun());
+        if (id.usesLuns() && (device == null || !device.volume().equals(volume))) {
+            viewer =
+                    viewer.withLuns(
+                            SortedMaps.with(
+                                    viewer.luns(),
+                                    use.lun(),
+                                    new Viewer.Device(volume, step.index())));
+        }
+        ControlState next = state.withMappingBook(book.withViewer(id, viewer));
+        return use.isWrite() ? StaleViews.afterWrite(step, next, volume) : next;
+    }
+
+    private static MappingBook withQuiet(
+            MappingBook book, NodeId node, ViewReport.Quiet quiet, Set<NodeId> alive) {
+        ViewerId id = quiet.viewer();
+        Viewer viewer = book.viewer(id);
+        HostView former = viewer.views().get(quiet.volume());
+        if (former == null
+                || !former.isCutOff()
+                || former.cutOffIndex() != quiet.cutOffIndex()
+                || id.isProgram()) {
+            return book;
+        }
+        HostView view = former.withQuietNode(node);
+        return book.withViewer(
+                id,
+                viewer.isQuiet(id, view, alive)
+                        ? viewer.withoutView(quiet.volume())
+                        : viewer.withView(quiet.volume(), view));
+    }
+}
