@@ -70,7 +70,7 @@
   (str "/v1/volumes/" volume-name "/snapshots/" snapshot-name))
 
 (defn volume-deletion-path [volume-name]
-  (str "/v1/volumes/" volume-name "?now=true"))
+  (str "/v1/volumes/" volume-name "?now=true&assumeDetached=true"))
 
 (defn- leftovers
   "The paths to delete. Clones come before the snapshots that they depend on."

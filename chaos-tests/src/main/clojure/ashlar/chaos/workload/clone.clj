@@ -56,7 +56,8 @@
     :attach [:put (str "/v1/hosts/" host-name "/volumes/" volume) {} #{}]
     :take-snapshot [:post "/v1/snapshots" {:volumes [volume] :name name} #{"exists"}]
     :clone [:post (str "/v1/volumes/" source "/clone") {:name volume} #{"exists"}]
-    :roll-back [:post (str (scratch/snapshot-path volume name) "/rollback") {:keep "replaced"} #{"exists"}]
+    :roll-back [:post (str (scratch/snapshot-path volume name) "/rollback?assumeDetached=true")
+                {:keep "replaced"} #{"exists"}]
     :flatten [:post "/v1/jobs" {:kind "FLATTEN" :volume volume} #{"exists" "invalid"}]
     :move-pool [:post "/v1/jobs" {:kind "MOVE_POOL" :volume volume :pool pool} #{"exists" "invalid"}]
     :remove-snapshot [:delete (scratch/snapshot-path volume name) nil #{"not_found"}]

@@ -74,7 +74,9 @@ final class VolumeHistory {
         api.change("DELETE", SNAPSHOTS + "merged", "");
 
         write(LUN, contents.clone());
-        api.change("DELETE", MAPPINGS + "history", "");
+        // After the finalize, a view is assumed of every volume that was mapped.
+        boolean hasViews = api.get("/v1/upgrade").at("/formats/version").asInt() >= 6;
+        api.change("DELETE", MAPPINGS + "history" + (hasViews ? "?assumeDetached=true" : ""), "");
         admin.change(node, "POST", SNAPSHOTS + name + "/rollback", Map.of("keep", "discarded"));
         api.change("DELETE", SNAPSHOTS + "discarded", "");
         map(node, "history", LUN);

@@ -162,7 +162,7 @@ final class LongOutageIT {
         startWrite("iscsi", MAP + " oflag=direct count=1");
         Waiting.until("no path is left", TIMEOUT, () -> iscsi.multipath().readyPaths() == 0);
 
-        long next = createMapped("next", KernelLab.INITIATOR + " --lun 1");
+        long next = createMapped("next", KernelLab.INITIATOR + " --lun 1 --assume-detached");
         Waiting.until(
                 "multipathd takes the paths out of the map",
                 TIMEOUT,

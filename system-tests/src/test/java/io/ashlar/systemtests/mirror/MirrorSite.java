@@ -209,7 +209,9 @@ public final class MirrorSite {
         return sums;
     }
 
+    /** An earlier host has ended, perhaps without a logout. */
     MultipathClient host(String volume) throws Exception {
+        run("ashlar volume map " + volume + " --any-host --assume-detached");
         return cluster.host(
                 volume,
                 lun(volume),

@@ -63,7 +63,7 @@ final class RestoredClusterIT {
         assertThatThrownBy(() -> writeEachChunk(lun)).isInstanceOf(IOException.class);
         Waiting.until("all replicas are in sync", TIMEOUT, cluster::isWhole);
 
-        run("recovery release --all");
+        run("recovery release --all --assume-detached");
         run("recovery finish --yes");
         writeEachChunk(lun);
         assertThat(health()).doesNotContain("VOLUME_HELD", "RECOVERY_OPEN");

@@ -69,7 +69,7 @@ final class VolumeAgeingIT {
                 host.write((long) round * SECTORS, filled(BLOCK, 1 + round % 100));
                 String path = snapshot("rolled", "s");
                 host.write((long) round * 4 * SECTORS, filled(BLOCK, -1));
-                api.change("POST", path + "/rollback", "{\"keep\": \"kept\"}");
+                api.change("POST", path + "/rollback?assumeDetached=true", "{\"keep\": \"kept\"}");
                 delete(path);
                 delete("/v1/volumes/rolled/snapshots/kept");
             }
