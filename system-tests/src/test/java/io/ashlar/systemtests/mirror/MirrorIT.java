@@ -304,7 +304,8 @@ final class MirrorIT {
         assertCopiesEqual("db", "logs", "cache");
         south.lun("cache");
 
-        north.run("ashlar snapshot rollback db@before --yes --assume-detached; ashlar mirror set shop db logs --yes");
+        north.run(
+                "ashlar snapshot rollback db@before --yes --assume-detached; ashlar mirror set shop db logs --yes");
         south.run("ashlar volume delete logs-rehearsal --now --yes || true");
         for (MirrorSite site : List.of(north, south)) {
             site.run("ashlar pool create other --groups 8");

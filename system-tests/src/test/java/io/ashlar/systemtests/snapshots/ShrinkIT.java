@@ -72,7 +72,8 @@ final class ShrinkIT {
             // Nothing lies there now, so it need not be discarded.
             cluster.ashlar(1, "volume", "resize", "shrinks", end, "--shrink").orThrow();
             assertThat(cluster.ashlarJson(1, "snapshot", "list", "shrinks")).hasSize(1);
-            cluster.ashlar(1, "snapshot", "rollback", "shrinks@large", "--yes", "--assume-detached").orThrow();
+            cluster.ashlar(1, "snapshot", "rollback", "shrinks@large", "--yes", "--assume-detached")
+                    .orThrow();
             assertThat(host.read(50L * perMib, PAGE / host.blockBytes())).isEqualTo(page(3));
         }
         for (var snapshot : cluster.ashlarJson(1, "snapshot", "list", "shrinks")) {

@@ -264,7 +264,10 @@ final class VolumeModelIT {
     private void rollBack(NodeApi api, Volume volume) throws Exception {
         String to = pick(List.copyOf(volume.snapshots.keySet()));
         String keep = name("kept");
-        api.change("POST", path(volume, to) + "/rollback?assumeDetached=true", "{\"keep\": \"%s\"}".formatted(keep));
+        api.change(
+                "POST",
+                path(volume, to) + "/rollback?assumeDetached=true",
+                "{\"keep\": \"%s\"}".formatted(keep));
         int[] then = volume.snapshots.get(to);
         volume.snapshots.put(keep, volume.sectors);
         // As large as it was then, at least.
