@@ -42,7 +42,7 @@ class Attachments:
                 return True
             host = self._cluster.find_host(initiator)
             if host is not None:
-                # os-brick has removed the device, unless the host is down; the cluster ignores the report then.
+                # os-brick has removed the device, unless this is an evacuation; the cluster waits for evidence.
                 self._cluster.unmap(reference(volume), host["name"], is_detached=True)
             self._candidates.pop((volume.id, initiator), None)
         return False

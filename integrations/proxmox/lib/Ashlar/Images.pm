@@ -207,9 +207,10 @@ sub map_to ($self, $host, $name, $snapshot, $is_detached) {
 }
 
 # Returns once the host is fenced from the volume. If it has removed its device, its LUN is free.
+# Otherwise it does so by itself, and the cluster frees the LUN when the host no longer addresses it.
 sub unmap_from ($self, $host, $volume, $is_detached) {
     my $path = route('hosts', $host, 'volumes', _id($volume));
-    return $self->{api}->remove($path . ($is_detached ? '?assumeDetached=true' : q{}));
+    return $self->{api}->remove($path . ($is_detached ? '?assumeDetached=true' : '?detached=true'));
 }
 
 # Returns the snapshots of a volume that are mapped, by snapshot name.

@@ -78,11 +78,6 @@ public record Call<T>(
         return with("assumeDetached", isAssumed);
     }
 
-    /** The same unmap, with the report that the host has removed its device. */
-    public Call<T> detached(boolean isDetached) {
-        return with("detached", isDetached);
-    }
-
     /** The same mapping, which a host with a stale view sees only once it has dropped that. */
     public Call<T> keepOut() {
         return with("keepOut", true);

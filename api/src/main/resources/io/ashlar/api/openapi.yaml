@@ -3383,8 +3383,8 @@ components:
       x-ashlar-common: true
       in: query
       description: >-
-        Reports that the host has removed its device, which frees the LUN. It is ignored for a host
-        that is not connected.
+        Reports that the host removes its device unless it has failed. Its LUN is then freed with its
+        view, when it has stayed connected for 30 s without addressing the volume.
       schema: {type: boolean}
     KeepOut:
       name: keepOut

@@ -6,7 +6,7 @@ public enum ViewPolicy {
     REFUSE,
     /** The volume stays hidden from a host with a stale view, until that is dropped. */
     KEEP_OUT,
-    /** A connected host has dropped the volumes that it loses. Otherwise like {@link #REFUSE}. */
+    /** Like {@link #REFUSE}; a host that loses a volume removes its device unless it has failed. */
     DETACHED,
     /** The caller vouches that hosts have dropped the volumes that the change concerns. */
     ASSUME_DETACHED

@@ -79,16 +79,22 @@ public record Viewer(
 
     /**
      * Whether enough nodes have found the host quiet. Multipath probes a volume through all its
-     * sessions, so those on the nodes that are up suffice. An NVMe host keeps a namespace while any
-     * controller has it, even a lost one.
+     * sessions that have its device, so those on the nodes that are up suffice, if there is one. An
+     * NVMe host keeps a namespace while any controller has it, even a lost one.
      */
     public boolean isQuiet(ViewerId id, HostView view, Set<NodeId> aliveNodes) {
+        if (!view.nodes().isEmpty() && Collections.disjoint(view.nodes(), view.quietNodes())) {
+            return false;
+        }
         return sessions.stream()
                 .filter(each ->
-                        id.usesLuns()
-                                ? each.isOpen() && aliveNodes.contains(each.process().node())
-                                : each.lastedUntil(view.sinceIndex()))
-                .allMatch(each -> view.quietNodes().contains(each.process().node()));
+                        each.isOpen()
+                                || !id.usesLuns()
+                                || view.nodes().contains(each.process().node()))
+                .filter(each -> each.lastedUntil(view.sinceIndex()))
+                .map(each -> each.process().node())
+                .filter(node -> !id.usesLuns() || aliveNodes.contains(node))
+                .allMatch(view.quietNodes()::contains);
     }
 
     public boolean isEmpty() {

@@ -3,6 +3,7 @@ package io.ashlar.metadata.state;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.hosts.HostView;
 import io.ashlar.metadata.hosts.Mapping;
+import io.ashlar.metadata.hosts.MappingTarget;
 import io.ashlar.metadata.hosts.ViewerId;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.Map;
@@ -22,12 +23,33 @@ public final class HostAccess {
 
     /** Whether the volume is mapped to it and online, and the host is not fenced. */
     public static boolean isOffered(ControlState state, String initiator, VolumeId volume) {
+        return isMapped(state, initiator, volume)
+                && !state.isOffline(volume)
+                && !isFenced(state, initiator);
+    }
+
+    public static boolean isMapped(ControlState state, String initiator, VolumeId volume) {
         VolumeRecord record = state.volumes().get(volume);
         return record != null
-                && !state.isOffline(volume)
-                && !isFenced(state, initiator)
                 && (record.anyHostLun() >= 0
                         || state.hostsWith(volume).contains(state.knownName(initiator)));
+    }
+
+    /** The target of the mapping through which it gets a volume, if it does. */
+    public static MappingTarget targetOf(ControlState state, String initiator, VolumeId volume) {
+        for (Mapping mapping : state.mappingsOf(initiator).values()) {
+            if (mapping.volume().equals(volume)) {
+                return MappingTarget.of(mapping);
+            }
+        }
+        return MappingTarget.ANY_HOST;
+    }
+
+    public static boolean isReadOnly(ControlState state, String initiator, VolumeId volume) {
+        return state.mappingBook().modes().containsKey(volume)
+                && state.mappingBook()
+                        .modeOf(volume, targetOf(state, initiator, volume))
+                        .isReadOnly();
     }
 
     public static boolean isFenced(ControlState state, String initiator) {

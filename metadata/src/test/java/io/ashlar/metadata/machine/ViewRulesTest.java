@@ -113,7 +113,9 @@ class ViewRulesTest {
         use(volume);
 
         Command rollBack = new ProjectCommand.InProject("acme", rollBack(volume));
-        assertThat(cluster.rejected(STALE_VIEW, rollBack)).doesNotContain(HOST);
+        assertThat(cluster.rejected(STALE_VIEW, rollBack))
+                .doesNotContain(HOST)
+                .contains("--assume-detached");
         cluster.applied(new ProjectCommand.AssignHost("acme", HOST, true));
         assertThat(cluster.rejected(STALE_VIEW, rollBack)).contains(HOST, "--assume-detached");
         cluster.applied(new ProjectCommand.InProject("acme", assumed(rollBack(volume))));

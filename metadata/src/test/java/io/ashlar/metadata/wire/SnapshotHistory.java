@@ -549,7 +549,9 @@ final class SnapshotHistory {
         var view =
                 HostView.begun(3, true)
                         .cutOffAt(5)
-                        .with(HostView.Status.KEPT_OUT)
+                        .withStatus(HostView.Status.KEPT_OUT)
+                        .usedThrough(new NodeId(1), true)
+                        .withIsReported(true)
                         .withQuietNode(new NodeId(2));
         var viewer =
                 new Viewer(

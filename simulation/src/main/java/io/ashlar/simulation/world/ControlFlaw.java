@@ -332,7 +332,8 @@ public enum ControlFlaw {
                                     book.viewer(viewer.getKey())
                                             .withView(
                                                     view.getKey(),
-                                                    view.getValue().with(HostView.Status.VALID)));
+                                                    view.getValue()
+                                                            .withStatus(HostView.Status.VALID)));
                 }
             }
         }

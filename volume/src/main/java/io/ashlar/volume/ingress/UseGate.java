@@ -6,8 +6,8 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.ingress.context.IngressContext;
-import io.ashlar.volume.paths.Readiness;
 import io.ashlar.volume.rules.FenceRules.Rule;
+import io.ashlar.volume.rules.LoneServer;
 import io.ashlar.volume.views.ReportedSession;
 import io.ashlar.volume.views.ViewReporter;
 import java.util.ArrayDeque;
@@ -98,11 +98,12 @@ final class UseGate {
         ReportedSession session = association.port.reported();
         if (session != null) {
             ViewReport.Use use = session.useOf(view, volume, isWrite);
-            if (!session.isRecorded(view, use)) {
+            boolean isRecorded = session.isRecorded(view, use);
+            if (!isRecorded || !session.isPathRecorded(view, volume.id())) {
                 reporter.request(session, use);
-                if (!mayRecordLater(view)) {
-                    return false;
-                }
+            }
+            if (!isRecorded && !mayRecordLater(view)) {
+                return false;
             }
         }
         association.onUsed(volume.id(), isWrite);
@@ -116,6 +117,6 @@ final class UseGate {
         return !ViewReporter.isActive(view)
                 || !context.rules().has(Rule.USE_RECORDED)
                 || (!context.metadata().isInTouch()
-                        && Readiness.servesAlone(view, context.post().self()));
+                        && LoneServer.servesAlone(view, context.post().self()));
     }
 }

@@ -4,15 +4,11 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.NodeRecord;
-import io.ashlar.metadata.cluster.PgConfig;
-import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.Connectivity;
 import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.ingress.Ingress;
 import io.ashlar.volume.rules.FenceRules;
-import java.util.HashSet;
-import java.util.Set;
+import io.ashlar.volume.rules.LoneServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,7 +65,7 @@ public final class Readiness {
     /** Called at the start, and then about every heartbeat interval. */
     public void onTimer() {
         wasConnected |= isReady() && !connectivity.isIsolated();
-        if (hasCaughtUp && staysIsolated() && !servesAlone(metadata.state(), self)) {
+        if (hasCaughtUp && staysIsolated() && !LoneServer.servesAlone(metadata.state(), self)) {
             closePaths();
         } else if (!isCatchingUp && (refusesHosts || !hasCaughtUp)) {
             isCatchingUp = true;
@@ -80,25 +76,6 @@ public final class Readiness {
     private boolean staysIsolated() {
         return connectivity.staysIsolated(self)
                 && rules.has(FenceRules.Rule.ISOLATION_CLOSES_PATHS);
-    }
-
-    /**
-     * Whether this node owns a volume and has the only in-sync replicas of its pool, as the last of
-     * two servers has. It then serves without a majority, and no other node could.
-     */
-    public static boolean servesAlone(ControlState view, ProcessId self) {
-        Set<Integer> pools = new HashSet<>();
-        for (VolumeRecord volume : view.volumes().values()) {
-            if (volume.owner().equals(self)) {
-                pools.add(volume.pool());
-            }
-        }
-        for (PgConfig group : view.placementGroups().values()) {
-            if (group.members().size() > 1 || !group.isMember(self)) {
-                pools.remove(group.id().pool());
-            }
-        }
-        return !pools.isEmpty();
     }
 
     /** Repeated, since a login may have been in progress. */

@@ -2,7 +2,6 @@ package io.ashlar.volume.rules;
 
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.hosts.MappingTarget;
 import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.state.ControlState;
@@ -88,17 +87,7 @@ public final class Visibility {
 
     /** Whether a host's mapping of a volume is read-only. An import has no mapping. */
     public static boolean isReadOnly(ControlState view, String host, VolumeRecord volume) {
-        if (!view.mappingBook().modes().containsKey(volume.id()) || ImportRecord.isImport(host)) {
-            return false;
-        }
-        for (Mapping mapping : view.mappingsOf(host).values()) {
-            if (mapping.volume().equals(volume.id())) {
-                return view.mappingBook()
-                        .modeOf(volume.id(), MappingTarget.of(mapping))
-                        .isReadOnly();
-            }
-        }
-        return view.mappingBook().modeOf(volume.id(), MappingTarget.ANY_HOST).isReadOnly();
+        return HostAccess.isReadOnly(view, host, volume.id()) && !ImportRecord.isImport(host);
     }
 
     private static VolumeInfo info(ControlState view, VolumeRecord volume, MappingTarget target) {

@@ -1,6 +1,7 @@
 package io.ashlar.volume.views;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.metadata.hosts.HostView;
 import io.ashlar.metadata.hosts.ViewReport;
@@ -85,6 +86,12 @@ public final class ReportedSession {
         }
         Viewer.Session session = viewer.session(node, id.isid()).orElse(null);
         return session != null && session.lastedUntil(sinceIndex);
+    }
+
+    /** Whether the control state knows that the host has a device of the volume on this node. */
+    public boolean isPathRecorded(ControlState view, VolumeId volume) {
+        return view.mappingBook().viewer(id.viewer()).views().get(volume) instanceof HostView known
+                && known.nodes().contains(node);
     }
 
     /** The host has sent something. */

@@ -49,6 +49,10 @@ public final class ViewReporter {
     private final Supplier<SortedSet<NodeId>> alive;
     private final Runnable onReported;
     private final Map<ReportedSession, QuietWatch> open = new LinkedHashMap<>();
+
+    /** Open since before the cluster recorded views, so their hosts' devices may be older still. */
+    private final Set<ReportedSession> early = new LinkedHashSet<>();
+
     private final Set<ViewReport.Use> uses = new LinkedHashSet<>();
     private final Set<ViewReport.Quiet> quiet = new LinkedHashSet<>();
     private final List<Pending> changes = new ArrayList<>();
@@ -84,6 +88,9 @@ public final class ViewReporter {
     public void onOpened(ReportedSession session) {
         assert shard.isCurrent();
         open.put(session, new QuietWatch(session));
+        if (!isActive(metadata.state())) {
+            early.add(session);
+        }
         if (!isLoggingOut(session.id())) {
             session.trustRecord();
         }
@@ -131,6 +138,7 @@ public final class ViewReporter {
     /** Returns whether the end needs a report, after which {@code done} runs. */
     private boolean end(ReportedSession session, Event event, Runnable done) {
         SessionId id = session.id();
+        early.remove(session);
         if (open.remove(session) == null
                 || open.keySet().stream().anyMatch(other -> other.id().equals(id))) {
             return false;
@@ -181,6 +189,9 @@ public final class ViewReporter {
     }
 
     public void onTimer() {
+        if (!early.isEmpty() && isActive(metadata.state())) {
+            assumeUses(metadata.state());
+        }
         if (clock.nanos() - roundNanos >= QuietWatch.ROUND_NANOS) {
             roundNanos = clock.nanos();
             open.keySet().forEach(this::reopen);
@@ -191,6 +202,15 @@ public final class ViewReporter {
             submit(inFlight);
         }
         report();
+    }
+
+    /** The finalize assumes the uses of mapped volumes, but knows no host of an any-host volume. */
+    private void assumeUses(ControlState view) {
+        view.volumes().values().stream()
+                .filter(volume -> volume.anyHostLun() >= 0)
+                .forEach(volume ->
+                        early.forEach(session -> uses.add(session.useOf(view, volume, false))));
+        early.clear();
     }
 
     /** A viewer is quiet on this node if all its sessions here are. */

@@ -247,7 +247,7 @@ HOST_KEPT_OUT:
   effect: The host does not see the volume, although it is mapped.
   remedy: >-
     [Remove the host's old device](hosts.md#cleaning-up-a-host). A connected host sees the volume about 30 s later. If
-    the host cannot show that, as after a crash of QEMU, repeat `ashlar volume map` with `--assume-detached`.
+    the host cannot show that, as after a crash of QEMU, repeat the mapping with `--assume-detached`.
   confirm: >-
     The host finds the volume in a rescan.
 

@@ -270,17 +270,98 @@ class StaleViewsTest extends ApiFixture {
     }
 
     @Test
-    void aDriversReportFreesTheLunOfAConnectedHost() {
+    void aDriversReportIsNoEvidence() {
         host.writes(1, "db");
-        succeedWith("detached", "DELETE", MAPPING, "");
-        assertThat(metadata.state().mappingBook().viewers()).isEmpty();
-
-        succeed("PUT", MAPPING, "{}");
-        host.writes(1, "db");
-        host.session(1, LOST);
         succeedWith("detached", "DELETE", MAPPING, "");
         standbyWrites();
+
         refused("PUT", MAPPING, "{}");
+        host.isQuiet(1, "db");
+        assertThat(metadata.state().mappingBook().viewersOf(HOST)).isEmpty();
+    }
+
+    @Test
+    void aReportForAHostThatIsKeptOutDoesNotFreeItsLun() {
+        host.writes(1, "db");
+        succeed("DELETE", MAPPING, "");
+        standbyWrites();
+        succeedWith("keepOut", "PUT", MAPPING, "{}");
+        succeedWith("detached", "DELETE", MAPPING, "");
+
+        refused("PUT", MAPPING, "{}");
+        host.isQuiet(1, "db");
+        assertThat(metadata.state().mappingBook().viewersOf(HOST)).isNotEmpty();
+    }
+
+    @Test
+    void aReadOnlyMappingDoesNotHideTheWritesOfOthers() {
+        host.writes(1, "db");
+        succeed("DELETE", MAPPING, "");
+        succeed("PUT", MAPPING, "{'readOnly': true}");
+        standbyWrites();
+        host.reads(2, "db");
+        assertThat(host.sees("db")).isTrue();
+        succeed("DELETE", "hosts/" + STANDBY + "/volumes/db", "");
+        succeed("DELETE", MAPPING, "");
+
+        refused("PUT", MAPPING, "{}");
+        succeed("PUT", "hosts/" + STANDBY + "/volumes/db", "{}");
+    }
+
+    @Test
+    void aSessionThatNeverHadTheDeviceProvesNothing() {
+        host.writes(1, "db");
+        host.session(1, LOST);
+        succeed("DELETE", MAPPING, "");
+        standbyWrites();
+        host.session(2, OPENED);
+        host.isQuiet(2, "db");
+        refused("PUT", MAPPING, "{}");
+
+        host.session(1, OPENED);
+        host.isQuiet(1, "db");
+        succeed("PUT", MAPPING, "{}");
+    }
+
+    @Test
+    void aVolumeThatWasShrunkWhileUnmappedDoesNotReturn() {
+        succeed("PATCH", "volumes/db", "{'size': '2MiB'}");
+        host.writes(1, "db");
+        succeed("DELETE", MAPPING, "");
+        succeed("PATCH", "volumes/db", "{'size': '1MiB', 'shrink': true}");
+
+        needsFlag("PUT", MAPPING, "{}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {MAPPING, "volumes/db", "hosts/" + HOST})
+    void theFlagReleasesTheRecordsOfAnEarlierUnmap(String path) {
+        host.writes(1, "db");
+        host.session(1, LOST);
+        succeed("DELETE", MAPPING, "");
+
+        succeedWith("assumeDetached", "DELETE", path, "");
+        assertThat(metadata.state().mappingBook().viewers()).isEmpty();
+    }
+
+    @Test
+    void theFlagReleasesTheRecordsOfAFencedHost() {
+        host.writes(1, "db");
+        succeed("PUT", "hosts/" + HOST + "/fence", "");
+
+        succeedWith("assumeDetached", "DELETE", MAPPING, "");
+        assertThat(metadata.state().mappingBook().viewers()).isEmpty();
+    }
+
+    @Test
+    void theRemedyForAHostThatIsKeptOutRepeatsItsMapping() {
+        host.writes(1, "db");
+        succeed("DELETE", MAPPING, "");
+        succeed("POST", ROLLBACK, "{}");
+        succeedWith("keepOut", "PUT", MAPPING, "{'exclusive': true}");
+
+        assertThat(succeed("GET", "health", "").toString())
+                .contains("ashlar volume map db " + HOST + " --exclusive --assume-detached");
     }
 
     @Test

@@ -265,7 +265,7 @@ public final class Cluster {
      * @param isDetached whether the host is known to have removed its device
      */
     public void unmap(UUID volume, String host, boolean isDetached) {
-        delete(Api.unmapVolume(host, id(volume)).detached(isDetached));
+        delete(Api.unmapVolume(host, id(volume)).assumeDetached(isDetached));
     }
 
     private void delete(Call<?> call) {

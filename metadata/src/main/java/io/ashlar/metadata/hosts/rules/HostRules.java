@@ -7,6 +7,8 @@ import io.ashlar.metadata.hosts.HostGroup;
 import io.ashlar.metadata.hosts.HostRecord;
 import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.hosts.MappingTarget;
+import io.ashlar.metadata.hosts.ViewPolicy;
+import io.ashlar.metadata.hosts.views.StaleViews;
 import io.ashlar.metadata.hosts.views.ViewReports;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
@@ -206,7 +208,9 @@ public final class HostRules {
         int lun = wish.lun() == -1 ? lowestFree(state, wish) : wish.lun();
         if (lun > Limits.LUN_MAX || mappings.size() >= Limits.MAPPINGS_PER_HOST_MAX) {
             throw Rejection.invalid(
-                    "host " + wish.host() + " has no LUN left; unmap a volume first");
+                    "host "
+                            + wish.host()
+                            + " has no LUN left; unmap a volume first, or log the host out to free the LUNs of its former volumes");
         }
         Mapping clash = mappings.get(lun);
         VolumeRecord anyHost = ofAnyHost(state, lun);
@@ -238,6 +242,13 @@ public final class HostRules {
             }
         }
         if (!left.values().removeIf(mapping -> mapping.volume().equals(command.volume()))) {
+            if (step.viewPolicy() == ViewPolicy.ASSUME_DETACHED) {
+                ControlState released =
+                        StaleViews.released(state, command.host(), command.volume());
+                if (!released.mappingBook().equals(state.mappingBook())) {
+                    return step.applied(released);
+                }
+            }
             throw Rejection.notFound(
                     "host "
                             + Names.quoted(command.host())

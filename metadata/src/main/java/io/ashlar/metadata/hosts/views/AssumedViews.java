@@ -54,7 +54,7 @@ public final class AssumedViews {
             if (HostAccess.isOffered(state, host, device.volume())) {
                 views.put(device.volume(), valid);
             } else if (state.volumes().containsKey(device.volume())) {
-                views.put(device.volume(), valid.cutOffAt(index).with(HostView.Status.STALE));
+                views.put(device.volume(), valid.cutOffAt(index).withStatus(HostView.Status.STALE));
             }
         }
         return new Viewer(

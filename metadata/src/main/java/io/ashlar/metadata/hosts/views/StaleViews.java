@@ -65,7 +65,34 @@ public final class StaleViews {
         change.remappedHosts().forEach(rule::checkLuns);
         change.presentVolumes().forEach(rule::checkAnyHostLun);
         volumes.forEach(volume -> rule.update(volume, isRollback(command, volume)));
+        if (rule.policy == ViewPolicy.ASSUME_DETACHED) {
+            StateChange.deletedHosts(step.state(), after).forEach(rule::forget);
+        }
         return rule.result();
+    }
+
+    /**
+     * Drops all that a deleted host may have. One that is connected may still use any-host volumes.
+     */
+    private void forget(String host) {
+        book.viewers()
+                .forEach((id, viewer) -> {
+                    if (before.knownName(id.initiator()).equals(host) && !viewer.isConnected()) {
+                        book = book.withViewer(id, Viewer.NONE);
+                    }
+                });
+    }
+
+    /** Returns the state without what a host may have of a volume that is not mapped to it. */
+    public static ControlState released(ControlState state, String host, VolumeId volume) {
+        MappingBook book = state.mappingBook();
+        for (ViewerId id : book.viewersOf(volume)) {
+            if (state.knownName(id.initiator()).equals(host)
+                    && !HostAccess.isMapped(state, host, volume)) {
+                book = book.withViewer(id, book.viewer(id).without(volume));
+            }
+        }
+        return state.withMappingBook(book);
     }
 
     /** Decides again, under the step's policy, on the initiators that a mapping keeps out. */
@@ -76,13 +103,16 @@ public final class StaleViews {
                 volume,
                 rule.withView(volume).stream()
                         .filter(id -> !rule.view(id, volume).isValid())
+                        .filter(id ->
+                                rule.policy == ViewPolicy.ASSUME_DETACHED
+                                        || HostAccess.isOffered(after, id.initiator(), volume))
                         .filter(id -> isMeant.test(after.knownName(id.initiator())))
                         .toList());
         return rule.result();
     }
 
-    /** Returns the state after a host has begun to write to a volume. */
-    static ControlState afterWrite(Step step, ControlState after, VolumeId volume) {
+    /** Returns the state after a host has begun to use a volume, or to write to it. */
+    static ControlState afterUse(Step step, ControlState after, VolumeId volume) {
         var rule = new StaleViews(step, after, ViewPolicy.REFUSE);
         rule.noteWriters(volume);
         return rule.result();
@@ -161,9 +191,10 @@ public final class StaleViews {
             HostView view = viewer.views().get(volume);
             boolean wasOffered = HostAccess.isOffered(before, id.initiator(), volume);
             boolean isOffered = HostAccess.isOffered(after, id.initiator(), volume);
-            if (wasOffered && !isOffered && isDetached(viewer)) {
+            if (policy == ViewPolicy.ASSUME_DETACHED
+                    && ((wasOffered && !isOffered) || isTaken(id, volume))) {
                 viewer = viewer.without(volume);
-            } else if (view == null || isGone(volume)) {
+            } else if (view == null || (isGone(volume) && !view.isReported())) {
                 viewer = viewer.withoutView(volume);
             } else {
                 boolean isStale =
@@ -171,7 +202,7 @@ public final class StaleViews {
                                 || (isUndecided(id, volume, view)
                                         && (isRolledBack || isReplaced(volume) || losesFence(id)));
                 if (!isOffered) {
-                    view = view.cutOffAt(index).with(isStale ? Status.STALE : Status.VALID);
+                    view = cutOff(view, isStale || isShrunk(volume));
                 } else if (!isStale) {
                     view = view.withAccess();
                 } else if (view.isValid() || !wasOffered) {
@@ -189,15 +220,36 @@ public final class StaleViews {
         noteWriters(volume);
     }
 
+    /** A report concerns the device of the mapping that ends, not one that kept the host out. */
+    private HostView cutOff(HostView view, boolean isStale) {
+        return view.withIsReported(
+                        view.isReported() || (policy == ViewPolicy.DETACHED && !view.isCutOff()))
+                .cutOffAt(index)
+                .withStatus(
+                        isStale || view.status() == Status.OUTDATED ? Status.STALE : Status.VALID);
+    }
+
     /** False in an enclosing command, once its part has changed the view. */
     @SuppressWarnings("ReferenceEquality") // an unchanged view is the same instance
     private boolean isUndecided(ViewerId id, VolumeId volume, HostView view) {
         return view == before.mappingBook().viewer(id).views().get(volume);
     }
 
-    private boolean isDetached(Viewer viewer) {
-        return policy == ViewPolicy.ASSUME_DETACHED
-                || (policy == ViewPolicy.DETACHED && viewer.isConnected());
+    /** Whether the command removes the initiator's mapping, or deletes the volume. */
+    private boolean isTaken(ViewerId id, VolumeId volume) {
+        return (HostAccess.isMapped(before, id.initiator(), volume)
+                        && !HostAccess.isMapped(after, id.initiator(), volume))
+                || (isLive(before, volume) && !isLive(after, volume));
+    }
+
+    private static boolean isLive(ControlState state, VolumeId volume) {
+        return state.volumes().get(volume) instanceof VolumeRecord record && !record.isTrashed();
+    }
+
+    private boolean isShrunk(VolumeId volume) {
+        return before.volumes().get(volume) instanceof VolumeRecord former
+                && after.volumes().get(volume) instanceof VolumeRecord now
+                && now.bytes() < former.bytes();
     }
 
     private boolean isGone(VolumeId volume) {
@@ -229,9 +281,13 @@ public final class StaleViews {
             Viewer viewer = book.viewer(id);
             HostView view = view(id, volume);
             if (policy == ViewPolicy.KEEP_OUT) {
-                viewer = viewer.withView(volume, view.cutOffAt(index).with(Status.KEPT_OUT));
-            } else if (viewer.isConnected()) {
-                viewer = viewer.withView(volume, HostView.begun(index, view.isWriter()));
+                viewer = viewer.withView(volume, view.cutOffAt(index).withStatus(Status.KEPT_OUT));
+            } else if (viewer.isConnected()
+                    && HostAccess.isOffered(after, id.initiator(), volume)) {
+                viewer =
+                        viewer.withView(
+                                volume,
+                                HostView.begun(index, view.isWriter()).withNodes(view.nodes()));
             } else {
                 viewer = viewer.without(volume);
             }
@@ -239,22 +295,24 @@ public final class StaleViews {
         }
     }
 
-    /** While a writer has access, the views of those without access are stale. */
+    /** While a writer may write, the views of those that may not are out of date. */
     private void noteWriters(VolumeId volume) {
         List<ViewerId> viewers = withView(volume);
-        if (viewers.stream()
-                .map(id -> view(id, volume))
-                .noneMatch(view -> view.isWriter() && !view.isCutOff())) {
+        if (viewers.stream().noneMatch(id -> view(id, volume).isWriter() && mayWrite(id, volume))) {
             return;
         }
         for (ViewerId id : viewers) {
             HostView view = view(id, volume);
-            if (view.isCutOff() && view.isValid()) {
-                book =
-                        book.withViewer(
-                                id, book.viewer(id).withView(volume, view.with(Status.STALE)));
+            if (view.status() == Status.VALID && !mayWrite(id, volume)) {
+                view = view.withStatus(view.isCutOff() ? Status.STALE : Status.OUTDATED);
+                book = book.withViewer(id, book.viewer(id).withView(volume, view));
             }
         }
+    }
+
+    private boolean mayWrite(ViewerId id, VolumeId volume) {
+        return !view(id, volume).isCutOff()
+                && !HostAccess.isReadOnly(after, id.initiator(), volume);
     }
 
     private List<ViewerId> withView(VolumeId volume) {

@@ -81,7 +81,7 @@ public final class ViewRefusals {
             return ", then " + OVERRIDE;
         }
         return id.isProgram()
-                ? ", then repeat this"
+                ? ", then repeat this, or " + OVERRIDE + " if it has ended"
                 : ", then either " + evidence + " and repeat this, or " + OVERRIDE;
     }
 }

@@ -54,14 +54,10 @@ public final class ViewReports {
         }
         MappingBook book = ViewerSessions.withRoomFor(state.mappingBook(), id);
         Viewer viewer = ViewerSessions.opened(book.viewer(id), process, use.session().isid());
-        HostView view = viewer.views().get(volume);
+        HostView view = viewer.views().getOrDefault(volume, HostView.begun(step.index(), false));
         viewer =
                 viewer.withView(
-                        volume,
-                        view == null
-                                ? HostView.begun(step.index(), use.isWrite())
-                                : HostView.begun(
-                                        view.sinceIndex(), view.isWriter() || use.isWrite()));
+                        volume, view.withAccess().usedThrough(process.node(), use.isWrite()));
         Viewer.Device device = viewer.luns().get(use.lun());
         if (id.usesLuns() && (device == null || !device.volume().equals(volume))) {
             viewer =
@@ -71,8 +67,8 @@ public final class ViewReports {
                                     use.lun(),
                                     new Viewer.Device(volume, step.index())));
         }
-        ControlState next = state.withMappingBook(book.withViewer(id, viewer));
-        return use.isWrite() ? StaleViews.afterWrite(step, next, volume) : next;
+        return StaleViews.afterUse(
+                step, state.withMappingBook(book.withViewer(id, viewer)), volume);
     }
 
     private static MappingBook withQuiet(
@@ -87,10 +83,13 @@ public final class ViewReports {
             return book;
         }
         HostView view = former.withQuietNode(node);
+        if (!viewer.isQuiet(id, view, alive)) {
+            return book.withViewer(id, viewer.withView(quiet.volume(), view));
+        }
         return book.withViewer(
                 id,
-                viewer.isQuiet(id, view, alive)
-                        ? viewer.withoutView(quiet.volume())
-                        : viewer.withView(quiet.volume(), view));
+                view.isReported()
+                        ? viewer.without(quiet.volume())
+                        : viewer.withoutView(quiet.volume()));
     }
 }

@@ -2,6 +2,7 @@ package io.ashlar.metadata.hosts.views;
 
 import io.ashlar.common.ProcessId;
 import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.hosts.HostView;
 import io.ashlar.metadata.hosts.MappingBook;
 import io.ashlar.metadata.hosts.ViewReport;
 import io.ashlar.metadata.hosts.Viewer;
@@ -103,7 +104,10 @@ public final class ViewerSessions {
         return other.views().entrySet().stream()
                         .allMatch(each ->
                                 each.getValue().isValid()
-                                        && viewer.views().containsKey(each.getKey()))
+                                        && viewer.views().get(each.getKey())
+                                                instanceof HostView view
+                                        && (each.getValue().status() == HostView.Status.VALID
+                                                || view.status() != HostView.Status.VALID))
                 && other.luns().entrySet().stream()
                         .allMatch(each ->
                                 viewer.luns().get(each.getKey()) instanceof Viewer.Device device

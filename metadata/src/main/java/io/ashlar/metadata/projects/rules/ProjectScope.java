@@ -143,6 +143,11 @@ final class ProjectScope {
     }
 
     private static Rejection conflict(Reason reason) {
+        if (reason == Reason.STALE_VIEW) {
+            return new Rejection(
+                    reason,
+                    "a host outside the project may still have queued writes or cached data of the volume, or a device at its LUN; ask an administrator, or make sure that it has none and repeat this with --assume-detached");
+        }
         return new Rejection(
                 reason,
                 "this conflicts with an initiator name, LUN, mapping, clone or limit outside the project; choose another name or LUN, or ask an administrator");
