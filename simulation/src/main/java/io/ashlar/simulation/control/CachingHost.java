@@ -13,6 +13,7 @@ import io.ashlar.volume.VolumeInfo;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -138,8 +139,9 @@ final class CachingHost {
         logins++;
         String port =
                 switch (kind) {
-                    case MULTIPATH -> "%s,i,0x00023d%06x".formatted(name, id.value());
-                    case QEMU -> "%s,i,0x80%010x".formatted(name, logins);
+                    case MULTIPATH ->
+                            String.format(Locale.ROOT, "%s,i,0x00023d%06x", name, id.value());
+                    case QEMU -> String.format(Locale.ROOT, "%s,i,0x80%010x", name, logins);
                     case NVME -> Nexus.controllerPort("0".repeat(32), logins);
                 };
         sessions.put(id, new HostSession(scheduler, node.local(), name, port));
