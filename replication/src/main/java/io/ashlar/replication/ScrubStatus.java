@@ -16,8 +16,8 @@ import java.util.Optional;
  * @param damaged corrupt block replicas found
  * @param repaired blocks rewritten from an intact replica
  * @param inconsistent blocks whose intact replicas differed, which indicates a bug
- * @param unrecoverable blocks that no member has intact, according to the last passes; at most
- *     {@link #PLACES_MAX}
+ * @param unrecoverable blocks that no member has intact, or whose intact copies differ without a
+ *     majority, according to the last passes; at most {@link #PLACES_MAX}
  * @param lightPasses see {@link ScrubHistory}
  * @param deepCursor see {@link ScrubHistory}
  * @param problem why the last pass was aborted, or empty

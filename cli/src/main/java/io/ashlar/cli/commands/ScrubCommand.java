@@ -109,7 +109,7 @@ public final class ScrubCommand {
             node.problems()
                     .forEach((why, count) -> text.append(count + " ended early: " + why + "\n"));
             for (Schemas.Lost lost : node.unrecoverable()) {
-                text.append("no replica is intact: ")
+                text.append("no replica is known to be correct: ")
                         .append(lost.bytes())
                         .append(" bytes at ")
                         .append(lost.offset())

@@ -9,8 +9,11 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.ScrubStatus;
 import io.ashlar.simulation.CalmOptions;
 import io.ashlar.simulation.Options;
+import io.ashlar.simulation.ScriptedVolume;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,10 +28,18 @@ final class RecordUpgradeTest {
     private static final NodeId ABSENT = new NodeId(3);
 
     private CatchUpRig rig;
+    private NodeId absent = ABSENT;
+
+    /** The digests of a replica that has every acknowledged write. */
+    private Object acknowledged;
 
     /** Only the last node, which has no replica, is left to upgrade. */
     private void startWithAGap(PgRules rules) {
-        Options options = CalmOptions.of(SEED, new Options.Cluster(5, 1, 3, 1, 1));
+        startWithAGap(rules, 3, _ -> ABSENT);
+    }
+
+    private void startWithAGap(PgRules rules, int replicas, Function<PgConfig, NodeId> leaving) {
+        Options options = CalmOptions.of(SEED, new Options.Cluster(5, 1, replicas, 1, 1));
         rig =
                 new CatchUpRig(
                         SEED,
@@ -41,10 +52,20 @@ final class RecordUpgradeTest {
             rig.world.runFor(5 * SECOND);
         }
         VolumeId volume = rig.fill("pool", CHUNKS);
-        rig.stop(ABSENT);
+        absent = leaving.apply(group());
+        rig.stop(absent);
         rig.scatter(volume, CHUNKS, 200);
         rig.world.runFor(SECOND);
         group().members().keySet().forEach(node -> rig.disk(node).loseChangedRanges(group().id()));
+        acknowledged = digests(group().primary());
+    }
+
+    private Object digests(NodeId node) {
+        return rig.disk(node).digests(group().id());
+    }
+
+    private boolean allHaveTheAcknowledgedData() {
+        return group().targets().stream().map(this::digests).allMatch(acknowledged::equals);
     }
 
     private PgConfig group() {
@@ -78,9 +99,7 @@ final class RecordUpgradeTest {
         }
         rig.cluster.restart(ABSENT);
         rig.until(rig::isWhole);
-        return rig.disk(ABSENT)
-                .digests(group().id())
-                .equals(rig.disk(group().primary()).digests(group().id()));
+        return allHaveTheAcknowledgedData();
     }
 
     @ParameterizedTest
@@ -110,6 +129,46 @@ final class RecordUpgradeTest {
         }
         rig.until(rig::isWhole);
         rig.world.runFor(20 * SECOND);
-        return rig.endsWithEqualReplicas();
+        return rig.endsWithEqualReplicas() && allHaveTheAcknowledgedData();
+    }
+
+    @Test
+    void aScrubRepairsAPrimaryFromTheOtherTwo() {
+        startWithAGap(PgRules.ALL, 3, PgConfig::preferred);
+        scrubWithAStalePrimary();
+        assertThat(allHaveTheAcknowledgedData()).isTrue();
+    }
+
+    @Test
+    void ofTwoReplicasAScrubOverwritesNeitherAndReportsTheBlocks() {
+        startWithAGap(PgRules.ALL, 2, PgConfig::preferred);
+        NodeId good = group().primary();
+        Object stale = scrubWithAStalePrimary();
+
+        assertThat(acknowledged.equals(digests(good))).as("the good replica is kept").isTrue();
+        assertThat(digests(absent)).isEqualTo(stale);
+        ScrubStatus scrub =
+                ScriptedVolume.groupsOf(rig.cluster, absent)
+                        .group(group().id())
+                        .orElseThrow()
+                        .scrubStatus()
+                        .orElseThrow();
+        assertThat(scrub.inconsistent()).isPositive();
+        assertThat(scrub.unrecoverable()).isNotEmpty();
+        assertThat(scrub.repaired()).isZero();
+    }
+
+    /** Returns the primary's digests from before the scrub. */
+    private Object scrubWithAStalePrimary() {
+        rig.cluster.expectInconsistencies();
+        rig.cluster.restart(absent);
+        rig.until(() -> rig.isWhole() && group().primary().equals(absent));
+        rig.world.runFor(5 * SECOND);
+        Object stale = digests(absent);
+        assertThat(stale).isNotEqualTo(acknowledged);
+        finalizeUpgrade();
+        rig.until(rig::isWhole);
+        rig.world.runFor(40 * SECOND);
+        return stale;
     }
 }

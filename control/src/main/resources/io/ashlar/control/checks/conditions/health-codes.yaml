@@ -29,8 +29,10 @@ BACKUP_LOCKS_EXPIRED:
     `ashlar backup list REPOSITORY` has a new backup.
 
 BLOCKS_LOST:
-  cause: A read, scrub or rebuild found blocks with no intact copy. The message has their byte ranges.
-  effect: Reads of these blocks fail until they are written again.
+  cause: >-
+    A read, scrub or rebuild found blocks with no intact copy, or with copies that differ without a majority
+    (`REPLICAS_INCONSISTENT`). The message has their byte ranges.
+  effect: Until these blocks are written again, reads of them fail, or may return old data if their copies differ.
   remedy: >-
     First bring back any missing disks. Otherwise [restore a backup](backups.md#restore), or overwrite or discard the
     unreadable blocks and delete the snapshots that have them. **A range may include intact blocks,** so [find the
@@ -585,12 +587,18 @@ RECOVERY_OPEN:
 
 REPLICAS_INCONSISTENT:
   cause: >-
-    A scrub found replicas that differ, although their checksums are right. It has repaired them from the majority, or
-    else from the primary.
-  effect: A disk lost or misplaced a write; reads may have been wrong.
+    A scrub found replicas that differ, although their checksums are right. It has repaired them from the majority.
+    Without a majority, as with two replicas, it has changed none, and `ashlar scrub status` lists the blocks.
+  effect: >-
+    A disk lost or misplaced a write, or a replica [caught up with old
+    data](protocol.md#change-records-of-format-version-5). Reads may have been wrong, and those of listed blocks still
+    may be.
   remedy: >-
-    Save the logs with `ashlar support-bundle`, and [replace the disk](disks.md#take-out-a-disk-that-works) that
-    differed. [Restart the node](operations.md#stop-or-restart-a-node) that the condition names, to clear its count.
+    Save the logs with `ashlar support-bundle`. If blocks are listed, bring back any missing replica and scrub again.
+    If they stay, [restore a backup](backups.md#restore) or overwrite them. **Until then, do not drain or replace their
+    disks or change the number of replicas**, which may discard the only correct copy. Afterwards [replace the
+    disk](disks.md#take-out-a-disk-that-works) that differed, unless a catch-up was the cause.
+    [Restart the node](operations.md#stop-or-restart-a-node) that the condition names, to clear its count.
   confirm: It does not return after `ashlar scrub start --deep`.
 
 RESTORE_STALLED:

@@ -62,7 +62,6 @@ public final class Scrub extends Job<Scrub.Comparison> {
     private final ScrubSettings settings;
     private final ScrubRecord record;
     private final StripeCheck.Checker stripes;
-    private final NodeId self;
 
     public Scrub(TermWork term, ScrubRecord record, StripeCheck.Checker stripes) {
         super(term);
@@ -71,7 +70,6 @@ public final class Scrub extends Job<Scrub.Comparison> {
         this.settings = environment.scrub();
         this.queries = new MemberQueries(primary, environment);
         this.record = record;
-        this.self = group.environment().self().node();
         stripes.onCleared(record::forgetUnrecoverable);
         environment
                 .scrubHistories()
@@ -389,7 +387,7 @@ public final class Scrub extends Job<Scrub.Comparison> {
             }
             for (int i = 0; i < range.count(); i++) {
                 BlockRange block = new BlockRange(range.chunk(), range.first() + i, 1);
-                ScrubDecision verdict = ScrubDecision.of(i, self, copies);
+                ScrubDecision verdict = ScrubDecision.of(i, copies);
                 record.damaged += verdict.damaged();
                 environment.counters().corrupt.add(verdict.damaged());
                 switch (verdict.kind()) {
@@ -503,7 +501,10 @@ public final class Scrub extends Job<Scrub.Comparison> {
     private void reportUnrecoverable(BlockRange block) {
         environment.counters().unrecoverable.increment();
         if (record.noteUnrecoverable(block.chunk(), block.first())) {
-            LOG.error("{}: UNRECOVERABLE: no member has {} intact", group.id(), describe(block));
+            LOG.error(
+                    "{}: UNRECOVERABLE: no copy of {} is known to be correct",
+                    group.id(),
+                    describe(block));
         }
     }
 

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Intact replicas should never differ. If they do, either a disk silently lost a write (its old
  * contents still match their checksum), or there is a bug. A lost write affects one disk, so the
- * majority's contents are taken as correct. Without a majority, the primary's replica is used if it
- * is intact, since hosts have been reading it. Otherwise nothing is changed.
+ * majority's contents are taken as correct. Without a majority nothing is changed: the primary's
+ * replica is as likely to be the old one as any other. Unacknowledged writes cause no difference,
+ * since all entries of the block are committed at that point.
  *
  * @param kind the action
  * @param checksum for a repair, the checksum of the correct contents
@@ -40,9 +41,9 @@ record ScrubDecision(Kind kind, int checksum, List<NodeId> sources, int damaged)
      * Evaluates one block.
      *
      * @param index the block's index in the inspections
-     * @param copies the inspections by member, including the primary
+     * @param copies the inspections by member
      */
-    static ScrubDecision of(int index, NodeId primary, SortedMap<NodeId, Inspection> copies) {
+    static ScrubDecision of(int index, SortedMap<NodeId, Inspection> copies) {
         TreeMap<Integer, List<NodeId>> holders = new TreeMap<>();
         int damaged = 0;
         for (Map.Entry<NodeId, Inspection> copy : copies.entrySet()) {
@@ -62,22 +63,17 @@ record ScrubDecision(Kind kind, int checksum, List<NodeId> sources, int damaged)
             var only = holders.firstEntry();
             return new ScrubDecision(kind, only.getKey(), only.getValue(), damaged);
         }
-        Map.Entry<Integer, List<NodeId>> right = right(holders, primary, copies.size());
+        Map.Entry<Integer, List<NodeId>> right = majority(holders, copies.size());
         return right == null
                 ? new ScrubDecision(Kind.UNDECIDED, 0, List.of(), damaged)
                 : new ScrubDecision(
                         Kind.REPAIR_INCONSISTENT, right.getKey(), right.getValue(), damaged);
     }
 
-    private static Map.@Nullable Entry<Integer, List<NodeId>> right(
-            TreeMap<Integer, List<NodeId>> holders, NodeId primary, int copies) {
+    private static Map.@Nullable Entry<Integer, List<NodeId>> majority(
+            TreeMap<Integer, List<NodeId>> holders, int copies) {
         for (var each : holders.entrySet()) {
             if (2 * each.getValue().size() > copies) {
-                return each;
-            }
-        }
-        for (var each : holders.entrySet()) {
-            if (each.getValue().contains(primary)) {
                 return each;
             }
         }

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 
 /** What a scrub does about a block decides whether acknowledged data is kept or overwritten. */
 class ScrubVerdictTest {
-    private static final NodeId PRIMARY = new NodeId(1);
     private static final int DAMAGED = Integer.MIN_VALUE;
 
     private static ScrubDecision of(int... contentsByNode) {
@@ -23,7 +22,7 @@ class ScrubVerdictTest {
             damaged.set(0, contentsByNode[i] == DAMAGED);
             copies.put(new NodeId(i + 1), new Inspection(new int[] {contentsByNode[i]}, damaged));
         }
-        return ScrubDecision.of(0, PRIMARY, copies);
+        return ScrubDecision.of(0, copies);
     }
 
     private static List<NodeId> nodes(int... numbers) {
@@ -60,12 +59,13 @@ class ScrubVerdictTest {
                 .isEqualTo(new ScrubDecision(Kind.REPAIR_INCONSISTENT, 5, nodes(1, 2), 0));
     }
 
-    /** Without a majority hosts go on to see what they have seen. */
+    /** The primary may be the one with old data, and the other the only good copy. */
     @Test
-    void withoutAMajorityThePrimaryCounts() {
-        assertThat(of(4, 5)).isEqualTo(new ScrubDecision(Kind.REPAIR_INCONSISTENT, 4, nodes(1), 0));
-        assertThat(of(4, 5, 6).checksum()).isEqualTo(4);
-        assertThat(of(4, 5, DAMAGED).sources()).isEqualTo(nodes(1));
+    void withoutAMajorityThePrimaryDoesNotCount() {
+        assertThat(of(4, 5)).isEqualTo(new ScrubDecision(Kind.UNDECIDED, 0, List.of(), 0));
+        assertThat(of(4, 5, 6).kind()).isEqualTo(Kind.UNDECIDED);
+        assertThat(of(4, 4, 5, 5).kind()).isEqualTo(Kind.UNDECIDED);
+        assertThat(of(4, 5, DAMAGED).kind()).isEqualTo(Kind.UNDECIDED);
     }
 
     /** Protects the evidence where any choice would be a guess. */
