@@ -25,6 +25,7 @@ public record Call<T>(
         Map<String, String> query,
         @Nullable Object body,
         JavaType result) {
+    private static final String REDUCE_PROTECTION = "reduceProtection";
 
     static <T> Call<T> of(
             String method,
@@ -68,9 +69,24 @@ public record Call<T>(
         return with("dryRun", true);
     }
 
+    /**
+     * The same change, for a node that refuses it if it reduces protection. A node of release 0.7.0
+     * or earlier, which does not check that, refuses the parameter instead.
+     */
+    public Call<T> checkingProtection() {
+        return with(REDUCE_PROTECTION, "false");
+    }
+
+    /** Reverts {@link #checkingProtection}. */
+    public Call<T> withoutProtectionCheck() {
+        Map<String, String> shorter = new LinkedHashMap<>(query);
+        shorter.remove(REDUCE_PROTECTION);
+        return new Call<>(method, path, Collections.unmodifiableMap(shorter), body, result);
+    }
+
     /** The same change, with the confirmation that it may reduce protection. */
     public Call<T> reducingProtection() {
-        return with("reduceProtection", true);
+        return with(REDUCE_PROTECTION, true);
     }
 
     /** The same change, for which hosts are taken to have dropped the volumes that it concerns. */

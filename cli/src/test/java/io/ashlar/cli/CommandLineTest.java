@@ -887,11 +887,56 @@ class CommandLineTest {
         String set = "snapshot schedule set hourly db --every 1h --keep 3 --api " + api;
         assertThat(ashlar(set.split(" "))).isEqualTo(1);
         assertThat(err.toString()).contains("pass --yes to stop the snapshots of logs");
-        assertThat(queries).containsExactly("null");
+        assertThat(queries).containsExactly("reduceProtection=false");
 
-        // A node of release 0.7.0 refuses the parameter, so the first attempt goes without it.
+        queries.clear();
         ashlar((set + " --yes").split(" "));
-        assertThat(queries).containsExactly("null", "null", "reduceProtection=true");
+        assertThat(queries).containsExactly("reduceProtection=false", "reduceProtection=true");
+    }
+
+    /** A node of release 0.7.0 refuses the parameter, and applies any change without it. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "pool set default --replicas 1",
+                "backup policy set p db",
+                "backup policy delete p",
+                "snapshot schedule set hourly db --every 1h --keep 3",
+                "snapshot schedule delete hourly",
+                "mirror set m db",
+                "mirror pause m",
+                "mirror delete m",
+                "mirror peer delete south --force",
+                "snapshot unprotect db@kept"
+            })
+    void aNodeThatDoesNotCheckReductionsGetsOnlyConfirmedChanges(String command) {
+        List<String> applied = Collections.synchronizedList(new ArrayList<>());
+        server.removeContext("/");
+        server.createContext(
+                "/",
+                exchange -> {
+                    String query = String.valueOf(exchange.getRequestURI().getRawQuery());
+                    boolean isRefused = query.contains("reduceProtection");
+                    if (!isRefused && !query.contains("dryRun")) {
+                        applied.add(exchange.getRequestMethod());
+                    }
+                    String refusal =
+                            """
+                            {"code": "invalid", "remedy": "there are: dryRun", "message":
+                             "there is no query parameter 'reduceProtection' here, and nothing was done"}
+                            """;
+                    byte[] answer = (isRefused ? refusal : "{}").getBytes(StandardCharsets.UTF_8);
+                    exchange.sendResponseHeaders(isRefused ? 400 : 200, answer.length);
+                    exchange.getResponseBody().write(answer);
+                    exchange.close();
+                });
+        String line = command + " -o json --api " + api;
+        assertThat(ashlar(line.split(" "))).isEqualTo(1);
+        assertThat(err.toString()).contains("pass --yes to", "may reduce protection");
+        assertThat(applied).isEmpty();
+
+        assertThat(ashlar((line + " --yes").split(" "))).as("%s", err).isZero();
+        assertThat(applied).hasSize(1);
     }
 
     /** Protects who only wants to know, and who reads the answer. */

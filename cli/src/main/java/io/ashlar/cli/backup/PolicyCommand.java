@@ -144,10 +144,11 @@ final class PolicyCommand {
                     @Nullable List<String> volumes) {
         Schemas.SetBackupPolicy wanted = settings.request(connection, volumes);
         var action = Action.of("set policy " + name).askingIf(false);
-        if (!connection.proceeds(action, Api.setBackupPolicy(name, wanted))) {
+        var call = Api.setBackupPolicy(name, wanted).checkingProtection();
+        if (!connection.proceeds(action, call)) {
             return;
         }
-        var reply = connection.send(Api.setBackupPolicy(name, wanted));
+        var reply = connection.send(call);
         if (wait.isWanted()) {
             WaitOption.forBackup(connection, name);
         } else {
@@ -161,7 +162,7 @@ final class PolicyCommand {
             @Parameters(paramLabel = "NAME", description = "The policy.") String name) {
         connection.change(
                 Action.of("delete policy " + name).askingIf(false),
-                Api.deleteBackupPolicy(name),
+                Api.deleteBackupPolicy(name).checkingProtection(),
                 "policy " + name + " deleted; its backups stay in the repository\n");
     }
 }

@@ -19,7 +19,10 @@ public class YesOption {
         return yes;
     }
 
-    /** Sends a call. If it would reduce protection, it is sent again after confirmation. */
+    /**
+     * Sends a call. If it would reduce protection, it is sent again after confirmation. So is a
+     * call with {@link Call#checkingProtection} if the node cannot check that.
+     */
     <T> Reply<T> send(Call<T> call, Function<Call<T>, Reply<T>> sender) {
         return send(call, sender, reductions -> confirm(Action.deleting(reductions)));
     }
@@ -32,6 +35,11 @@ public class YesOption {
         try {
             return sender.apply(call);
         } catch (CliException e) {
+            if (e.problem().startsWith("there is no query parameter 'reduceProtection'")) {
+                onReductions.accept(
+                        "make a change that may reduce protection, which this node's older release does not check");
+                return sender.apply(call.withoutProtectionCheck());
+            }
             if (!e.hasApiCode("reduces_protection")) {
                 throw e;
             }

@@ -155,7 +155,7 @@ public final class PoolCommand {
             @Mixin Changes changes) {
         connection.change(
                 Action.of("change pool " + name).askingIf(false),
-                Api.setPool(name, changes.request(connection)),
+                Api.setPool(name, changes.request(connection)).checkingProtection(),
                 pool -> StatusText.pools(List.of(pool)));
     }
 

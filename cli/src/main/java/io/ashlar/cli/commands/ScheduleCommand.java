@@ -80,7 +80,7 @@ final class ScheduleCommand {
                         changes.removed());
         connection.change(
                 Action.of("set schedule " + name).askingIf(false),
-                Api.setSchedule(name, wanted),
+                Api.setSchedule(name, wanted).checkingProtection(),
                 set -> "schedule " + name + " takes its next snapshot at " + set.next() + "\n");
     }
 
@@ -95,7 +95,7 @@ final class ScheduleCommand {
             @Parameters(paramLabel = "NAME", description = "The schedule.") String name) {
         connection.change(
                 Action.of("delete schedule " + name).askingIf(false),
-                Api.deleteSchedule(name),
+                Api.deleteSchedule(name).checkingProtection(),
                 "schedule " + name + " deleted; its snapshots stay\n");
     }
 }

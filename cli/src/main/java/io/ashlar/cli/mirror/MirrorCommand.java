@@ -87,7 +87,8 @@ public final class MirrorCommand {
                         null,
                         settings.snapshots);
         var action = Action.of("set mirror " + name).askingIf(false);
-        connection.change(action, Api.setMirror(name, wanted), MirrorText::details);
+        connection.change(
+                action, Api.setMirror(name, wanted).checkingProtection(), MirrorText::details);
     }
 
     @Command(name = "status", description = "List the mirrors with their lag, or show one.")
@@ -303,7 +304,7 @@ public final class MirrorCommand {
                     boolean isForced) {
         connection.change(
                 Action.of("delete mirror " + name).askingIf(false),
-                Api.deleteMirror(name, isForced),
+                Api.deleteMirror(name, isForced).checkingProtection(),
                 "mirror " + name + " deleted on this cluster; its volumes stay\n");
     }
 }

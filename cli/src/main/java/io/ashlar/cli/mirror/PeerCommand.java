@@ -97,7 +97,7 @@ final class PeerCommand {
                     boolean isForced) {
         connection.change(
                 Action.of("delete peer " + name).askingIf(!isForced),
-                Api.removeMirrorPeer(name, isForced),
+                Api.removeMirrorPeer(name, isForced).checkingProtection(),
                 "peer " + name + " deleted\n");
     }
 }
