@@ -8,6 +8,8 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,15 @@ public record BackupSelection(
         return new BackupSelection(labels, project, deleted, former);
     }
 
+    /** Forgets these deleted and former names. */
+    public BackupSelection withoutNames(Set<String> names) {
+        SortedSet<String> deleted = new TreeSet<>(deletedNames);
+        SortedSet<String> former = new TreeSet<>(formerNames);
+        deleted.removeAll(names);
+        former.removeAll(names);
+        return withNames(deleted, former);
+    }
+
     public boolean hasCriteria() {
         return !labels.isEmpty() || !project.isEmpty();
     }
@@ -53,11 +64,21 @@ public record BackupSelection(
                 && !volume.isTrashed()
                 && volume.name().indexOf(MappingBook.VIEW_SEPARATOR) < 0
                 && (project.isEmpty() || Projects.projectOf(volume.name()).equals(project))
-                && labels.stream().allMatch(label -> has(volume, label.split("=", 2)));
+                && labels.stream()
+                        .allMatch(label -> has(volume.traits().labels(), label.split("=", 2)));
     }
 
-    private static boolean has(VolumeRecord volume, String[] label) {
-        String value = volume.traits().labels().get(label[0]);
+    /** The keys of its labels that a volume with these labels does not match. */
+    public List<String> unmatchedKeys(Map<String, String> ofVolume) {
+        return labels.stream()
+                .map(label -> label.split("=", 2))
+                .filter(label -> !has(ofVolume, label))
+                .map(label -> label[0])
+                .toList();
+    }
+
+    private static boolean has(Map<String, String> ofVolume, String[] label) {
+        String value = ofVolume.get(label[0]);
         return value != null && (label.length == 1 || value.equals(label[1]));
     }
 

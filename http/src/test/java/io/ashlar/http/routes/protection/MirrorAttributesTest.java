@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.metadata.model.QosLimits;
 import io.ashlar.metadata.volumes.SnapshotRecord;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a point carries besides data: names, labels, limits and users' snapshots. */
 class MirrorAttributesTest extends MirrorPair {
@@ -120,6 +124,35 @@ class MirrorAttributesTest extends MirrorPair {
                 .isEqualTo(Map.of("app", "web", "rack", "b"));
         assertThat(limits("db")).isEqualTo(QosLimits.NONE);
         assertThat(limits("logs").iops()).isEqualTo(70);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 6})
+    void aCopyKeepsTheLabelsByWhichAPolicySelectsIt(int version, @TempDir Path directory) {
+        south.metadata.activate(version);
+        String labels = "volumes/db/labels";
+        north.ok(
+                "PATCH", labels, "{'labels': {'app': 'shop', 'tier': 'gold', 'b': 'x', 'c': 'x'}}");
+        mirror("db", "logs");
+        south.ok(
+                "PUT",
+                "backup-repositories/nas",
+                "{'url': '%s', 'keySecret': '%s'}".formatted(directory, BackupsApiTest.KEY));
+        south.ok(
+                "PUT",
+                "backup-policies/p",
+                "{'repository': 'nas', 'everySeconds': 0, 'labels': ['app', 'b', 'tier=gold']}");
+
+        north.ok(
+                "PATCH", labels, "{'labels': {'app': 'web', 'tier': 'tin', 'b': null, 'c': null}}");
+        for (int point = 0; point < 2; point++) {
+            sync(north);
+            assertThat(south.volume("db").traits().labels())
+                    .isEqualTo(
+                            version == 5
+                                    ? Map.of("app", "web", "tier", "tin")
+                                    : Map.of("app", "web", "tier", "gold", "b", "x"));
+        }
     }
 
     private QosLimits limits(String volume) {

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.mirrors.rules;
 
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.backups.BackupSelection;
 import io.ashlar.metadata.mirrors.MirrorAttributes;
 import io.ashlar.metadata.mirrors.MirrorExtras;
 import io.ashlar.metadata.model.Limits;
@@ -10,8 +11,10 @@ import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -82,6 +85,9 @@ final class MirrorAttributeRules {
         if (labels.size() > Limits.LABELS_PER_VOLUME_MAX) {
             labels.keySet().retainAll(wanted.labels().keySet());
         }
+        if (edit.state().versions().active() >= 6) {
+            keepSelectingLabels(edit.state(), volume, labels);
+        }
         if (!labels.equals(volume.traits().labels())) {
             edit.tryState(
                     edit.state().withVolume(volume.withTraits(volume.traits().withLabels(labels))));
@@ -96,6 +102,33 @@ final class MirrorAttributeRules {
                             .withQos(edit.state().qos().with(id, wanted.limits()))
                             .withProjects(
                                     projects.with(projects.owners().withQosCeiling(id, null))));
+        }
+    }
+
+    /**
+     * Puts back the labels without which the copy would leave a backup policy. That needs a
+     * confirmation on this cluster, which the peer cannot give.
+     */
+    private static void keepSelectingLabels(
+            ControlState state, VolumeRecord volume, TreeMap<String, String> labels) {
+        List<BackupSelection> selections =
+                state.backups().policies().values().stream()
+                        .filter(policy -> !policy.volumes().contains(volume.id()))
+                        .map(policy -> policy.settings().selection())
+                        .filter(selection -> selection.selects(volume))
+                        .toList();
+        SortedSet<String> needed = new TreeSet<>();
+        for (BackupSelection selection : selections) {
+            for (String key : selection.unmatchedKeys(labels)) {
+                labels.put(key, Objects.requireNonNull(volume.traits().labels().get(key)));
+            }
+            needed.addAll(selection.unmatchedKeys(Map.of()));
+        }
+        Iterator<String> keys = labels.descendingKeySet().iterator();
+        while (labels.size() > Limits.LABELS_PER_VOLUME_MAX) {
+            if (!needed.contains(keys.next())) {
+                keys.remove();
+            }
         }
     }
 
