@@ -76,13 +76,18 @@ public record PolicyOperations(ControlAccess control) {
             control.submit(
                     new BackupCommand.SetBackupPolicy(
                             name, volumes.added(), settings, series, now));
-        } else if (volumes.namesVolumes() || state.versions().active() >= 6) {
+        } else if (state.versions().active() >= 6) {
             control.submit(
                     new BackupCommand.AmendBackupPolicy(
                             name, volumes.added(), volumes.removed(), settings, series, now));
         } else {
-            SortedSet<VolumeId> same = former == null ? volumes.added() : former.volumes();
-            control.submit(new BackupCommand.SetBackupPolicy(name, same, settings, series, now));
+            // The list is merged here, so a concurrent change may be undone.
+            SortedSet<VolumeId> merged =
+                    volumes.appliedTo(state, former == null ? Set.of() : former.volumes());
+            var selection = settings.selection().withoutNames(volumes.named(state));
+            control.submit(
+                    new BackupCommand.SetBackupPolicy(
+                            name, merged, settings.withSelection(selection), series, now));
         }
         if (Boolean.TRUE.equals(request.forgetLost())) {
             PolicyStatuses.update(

@@ -17,11 +17,13 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Topology;
 import io.ashlar.metadata.volumes.SnapshotRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the ways in which a change leaves data less protected. It compares the states before and
@@ -30,6 +32,7 @@ import java.util.stream.Stream;
  */
 final class Reductions {
     private static final int NAMED_MAX = 50;
+    private static final long DAY_SECONDS = Duration.ofDays(1).toSeconds();
 
     private final StateChange change;
     private final ControlState before;
@@ -51,7 +54,7 @@ final class Reductions {
             throw ControlException.conflict(
                     "reduces_protection",
                     "this would " + String.join(", and ", found),
-                    "if that is intended, repeat it with --yes (reduceProtection=true in the API)");
+                    "if that is intended, repeat it with --yes, which needs an 'ashlar' newer than 0.7.0 (reduceProtection=true in the API)");
         }
     }
 
@@ -125,6 +128,7 @@ final class Reductions {
                 affected.stream()
                         .filter(id ->
                                 covers(before, was, id) && (is == null || !covers(after, is, id))));
+        ofTrashedMembers(name, was, is);
         if (is == null) {
             return;
         }
@@ -140,6 +144,53 @@ final class Reductions {
         fewer("daily backups of " + name, former.keep().daily(), now.keep().daily());
         fewer("weekly backups of " + name, former.keep().weekly(), now.keep().weekly());
         fewer("monthly backups of " + name, former.keep().monthly(), now.keep().monthly());
+        if (now.everySeconds() != 0
+                && now.everySeconds() < former.everySeconds()
+                && !tiersCoverLatest(former, now.keep())) {
+            shorter(
+                    "keep the latest backups of " + name,
+                    latestSeconds(former),
+                    latestSeconds(now));
+        }
+    }
+
+    private static long latestSeconds(BackupPolicy.Settings settings) {
+        return settings.keep().last() * settings.everySeconds();
+    }
+
+    /**
+     * Whether a tier reaches as far back as the latest backups did. Weekly and monthly backups do
+     * not stand in for more frequent ones.
+     */
+    private static boolean tiersCoverLatest(BackupPolicy.Settings former, BackupPolicy.Keep keep) {
+        long days = keep.daily();
+        if (former.everySeconds() >= 7 * DAY_SECONDS) {
+            days = Math.max(days, 7L * keep.weekly());
+        }
+        if (former.everySeconds() >= 30 * DAY_SECONDS) {
+            days = Math.max(days, 30L * keep.monthly());
+        }
+        return days * DAY_SECONDS >= latestSeconds(former);
+    }
+
+    /** As in a schedule, a volume in the trash no longer counts once another has its name. */
+    private void ofTrashedMembers(String name, BackupPolicy was, @Nullable BackupPolicy is) {
+        List<String> names =
+                was.volumes().stream()
+                        .filter(id -> is == null || !is.volumes().contains(id))
+                        .map(after.volumes()::get)
+                        .filter(volume ->
+                                volume != null
+                                        && volume.isInTrash()
+                                        && after.volumeNamed(volume.name()).isEmpty())
+                        .map(volume -> shown(volume.name()))
+                        .sorted()
+                        .toList();
+        if (!names.isEmpty()) {
+            found.add(
+                    "no longer back up %s by %s after a restore from the trash"
+                            .formatted(PrintableText.some(names, NAMED_MAX), name));
+        }
     }
 
     private static boolean covers(ControlState state, BackupPolicy policy, VolumeId id) {
@@ -150,12 +201,35 @@ final class Reductions {
 
     private void ofRepository(BackupRepository was) {
         BackupRepository is = after.backups().repositories().get(was.name());
-        if (is != null) {
-            shorter(
-                    "lock the backups in repository " + was.name(),
-                    was.options().objectLockSeconds(),
-                    is.options().objectLockSeconds());
+        if (is == null) {
+            return;
         }
+        String name = "repository " + was.name();
+        shorter(
+                "lock the backups in " + name,
+                was.options().objectLockSeconds(),
+                is.options().objectLockSeconds());
+        if (after.backups().policies().values().stream()
+                .noneMatch(policy -> policy.settings().repository().equals(was.name()))) {
+            return;
+        }
+        if (!location(is).equals(location(was))) {
+            found.add(
+                    "point %s to %s, away from its backups in %s"
+                            .formatted(name, location(is), location(was)));
+        }
+        long asOfMillis = is.options().asOfMillis();
+        if (asOfMillis != 0 && asOfMillis != was.options().asOfMillis()) {
+            found.add(
+                    "stop the backups to %s by making it read-only as of %s"
+                            .formatted(name, Timestamps.of(asOfMillis)));
+        }
+    }
+
+    private static String location(BackupRepository repository) {
+        return repository.endpoint().isEmpty()
+                ? repository.url()
+                : repository.url() + " at " + repository.endpoint();
     }
 
     private boolean changesRole(Mirror was) {

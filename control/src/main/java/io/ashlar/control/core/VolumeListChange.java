@@ -2,6 +2,7 @@ package io.ashlar.control.core;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.ControlState;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -50,6 +51,21 @@ public record VolumeListChange(
 
     private static List<String> names(@Nullable List<String> given) {
         return given == null ? List.of() : given.stream().map(Objects::toString).toList();
+    }
+
+    /** The names of the added and the removed volumes. */
+    public SortedSet<String> named(ControlState state) {
+        SortedSet<String> named = new TreeSet<>(removed);
+        added.forEach(id -> named.add(state.volume(id).name()));
+        return named;
+    }
+
+    /** The list after adding and removing. An added volume replaces any other with its name. */
+    public SortedSet<VolumeId> appliedTo(ControlState state, Collection<VolumeId> former) {
+        Set<String> named = named(state);
+        SortedSet<VolumeId> merged = new TreeSet<>(added);
+        former.stream().filter(id -> !named.contains(state.volume(id).name())).forEach(merged::add);
+        return merged;
     }
 
     public boolean namesVolumes() {

@@ -76,14 +76,40 @@ public record ScheduleOperations(ControlAccess control) {
         if (every > 0 && !keepsTimes) {
             schedule = schedule.withDoneMillis(schedule.due(control.env().millis()));
         }
-        control.submit(
-                volumes.replaces()
-                        ? new SnapshotCommand.SetSchedule(schedule)
-                        : SnapshotCommand.AmendSchedule.of(schedule, volumes.removed()));
+        control.submit(command(state, schedule, volumes));
         ControlState made = control.newest();
         String problem = "schedule '" + name + "' was deleted meanwhile";
         return view(
                 made, ControlException.found(made.schedules().get(name), problem, "make it again"));
+    }
+
+    /** Before format version 6, the list is merged here, so a concurrent change may be undone. */
+    private static SnapshotCommand command(
+            ControlState state, SnapshotSchedule schedule, VolumeListChange volumes) {
+        SnapshotSchedule former = state.schedules().get(schedule.name());
+        if (volumes.replaces() || (former == null && state.versions().active() < 6)) {
+            return new SnapshotCommand.SetSchedule(schedule);
+        }
+        if (former == null
+                || state.versions().active() >= 6
+                || removesTrashed(state, former, volumes)) {
+            return SnapshotCommand.AmendSchedule.of(schedule, volumes.removed());
+        }
+        var members = former.members(state).stream().map(VolumeRecord::id).toList();
+        return new SnapshotCommand.SetSchedule(
+                schedule.withVolumes(volumes.appliedTo(state, members)));
+    }
+
+    /** Whether the change removes a volume that {@code SetSchedule} would keep. */
+    private static boolean removesTrashed(
+            ControlState state, SnapshotSchedule former, VolumeListChange volumes) {
+        return state.versions().active() >= 5
+                && former.volumes().stream()
+                        .map(state::volume)
+                        .anyMatch(volume ->
+                                volume.isInTrash()
+                                        && volumes.removed().contains(volume.name())
+                                        && state.volumeNamed(volume.name()).isEmpty());
     }
 
     public void delete(String name) {

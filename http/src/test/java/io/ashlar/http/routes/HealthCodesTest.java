@@ -558,7 +558,12 @@ class HealthCodesTest extends ApiFixture {
                 backUp(0, _ -> {});
                 change("DELETE", "/v1/volumes/db", "");
                 yield new Problem(
-                        "policy/hourly", () -> change("DELETE", "/v1/backup-policies/hourly", ""));
+                        "policy/hourly",
+                        () ->
+                                change(
+                                        "DELETE",
+                                        "/v1/backup-policies/hourly?reduceProtection=true",
+                                        ""));
             }
             case RESTORE_UNPINNED ->
                     local(

@@ -161,7 +161,7 @@ class BackupsApiTest extends ApiFixture {
         assertThat(text("/metrics"))
                 .contains(
                         "ashlar_volume_backup_lost_volume{policy=\"nightly\",volume=\"db\",reason=\"deleted\"} 1");
-        put(POLICY, "{'volumes': ['logs']}");
+        put(POLICY + "?reduceProtection=true", "{'volumes': ['logs']}");
         assertThat(text("/v1/health")).doesNotContain("VOLUME_NOT_BACKED_UP");
     }
 

@@ -3,6 +3,7 @@ package io.ashlar.http.routes.protection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.Schemas;
+import io.ashlar.common.TimeSpan;
 import io.ashlar.http.routes.ApiFixture;
 import io.ashlar.metadata.state.ControlState;
 import java.io.IOException;
@@ -183,13 +184,71 @@ class ReductionsApiTest extends ApiFixture {
     }
 
     @Test
-    void addingWaitsForFormatVersion6() {
+    void addingAndRemovingWorkBeforeFormatVersion6() {
         metadata.activate(5);
-        for (String path : List.of(SCHEDULE, POLICY)) {
-            assertThat(refused("PUT", path, "{'addVolumes': ['c']}", 409).code())
-                    .isEqualTo("format_version");
-        }
+        assertThat(succeed("PUT", SCHEDULE, "{'keep': 24}").path("volumes")).hasSize(2);
         assertThat(succeed("PUT", POLICY, "{'keepLast': 5}").path("volumes")).hasSize(2);
         assertThat(refused("DELETE", POLICY, "", 409).code()).isEqualTo("reduces_protection");
+        addingAndRemovingKeepTheRest();
+    }
+
+    @Test
+    void addingKeepsAVolumeInTheTrashBeforeFormatVersion6() {
+        metadata.activate(5);
+        succeed("DELETE", "volumes/b", "");
+        for (String path : List.of(SCHEDULE, POLICY)) {
+            succeed("PUT", path, "{'addVolumes': ['c']}");
+        }
+        assertThat(metadata.state().schedules().get("hourly").volumes()).hasSize(3);
+        assertThat(succeed("GET", POLICY, "").path("lostVolumes")).hasToString("[\"b\"]");
+
+        String remove = "{'removeVolumes': ['b']}";
+        assertThat(succeed("PUT", POLICY + CONFIRMED, remove).path("volumes")).hasSize(2);
+        assertThat(refused("PUT", SCHEDULE, remove, 409).code()).isEqualTo("format_version");
+    }
+
+    @Test
+    void theRemedySaysThatAnOlderCommandCannotConfirm() {
+        assertThat(refused("DELETE", POLICY, "", 409).remedy())
+                .contains("--yes", "'ashlar' newer than 0.7.0");
+    }
+
+    @Test
+    void aRepositoryOfAPolicyMovesOnlyWithAConfirmation(@TempDir Path directory) {
+        String body = "{'url': '%s', 'keySecret': '%s', 'create': true}";
+        String moved = body.formatted(directory, BackupsApiTest.KEY);
+        String former = metadata.state().backups().repositories().get("nas").url();
+        aReductionIsNamedAndNeedsAConfirmation(
+                "PUT",
+                "backup-repositories/nas",
+                moved,
+                "point repository nas to %s, away from its backups in %s"
+                        .formatted(directory, former));
+        succeed("PUT", "backup-repositories/nas", moved);
+        succeed("PUT", "backup-repositories/other", moved);
+    }
+
+    @Test
+    void aShorterPeriodNeedsAConfirmationUnlessATierKeepsAsMuch() {
+        succeed("PUT", POLICY, "{'keepLast': 30}");
+        succeed("PUT", POLICY + "?dryRun=true", "{'everySeconds': 900, 'keepDaily': 30}");
+        succeed("PUT", POLICY + "?dryRun=true", "{'everySeconds': 43200, 'keepLast': 60}");
+        aReductionIsNamedAndNeedsAConfirmation(
+                "PUT",
+                POLICY,
+                "{'everySeconds': 900}",
+                "keep the latest backups of policy nightly for %s instead of 30d"
+                        .formatted(TimeSpan.format(30 * 900)));
+    }
+
+    @Test
+    void aVolumeInTheTrashLeavesAPolicyOnlyWithAConfirmation() {
+        succeed("DELETE", "volumes/b", "");
+        succeed("PUT", POLICY, "{'keepLast': 5}");
+        aReductionIsNamedAndNeedsAConfirmation(
+                "PUT",
+                POLICY,
+                "{'volumes': ['a']}",
+                "no longer back up b by policy nightly after a restore from the trash");
     }
 }
