@@ -18,4 +18,9 @@ interface DiskReader extends Closeable {
      * @throws IOException if the image is damaged, which may show only after the last write
      */
     void copyTo(Sink sink) throws IOException;
+
+    /** After {@link #copyTo}: whether the data ended before the disk, and may be truncated. */
+    default boolean hasEndedEarly() {
+        return false;
+    }
 }

@@ -5,6 +5,7 @@ import io.ashlar.cli.image.DamagedImageException;
 import io.ashlar.cli.image.VhdFooter;
 import io.ashlar.cli.image.VmdkHeader;
 import io.ashlar.common.Reason;
+import io.ashlar.common.Sizes;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,13 +50,17 @@ final class OvaDisks {
         byte[] start = peek(in);
         String name = file.name();
         String format = disk.format().toLowerCase(Locale.ROOT);
+        ImageKind kind = ImageKind.of(start, new byte[0]);
         if (format.matches(".*\\braw\\b.*")) {
+            if (kind != null) {
+                throw OvaException.needsUnpacking(
+                        name + " is " + kind.description() + ", but the descriptor says raw");
+            }
             return new Raw(in, disk.bytes(), name);
         }
         if (VmdkStream.matches(start)) {
             return new VmdkStream(in, name);
         }
-        ImageKind kind = ImageKind.of(start, new byte[0]);
         if (kind == null && name.matches("(?i).*\\.vhd(\\.gz)?")) {
             kind = ImageKind.VHD; // a fixed VHD has only a footer
         }
@@ -159,16 +164,41 @@ final class OvaDisks {
         }
     }
 
-    /** Raw data of at most {@code bytes}. */
-    private record Raw(InputStream in, long bytes, String name) implements DiskReader {
+    /** Raw data in whole sectors, of at most {@code bytes}. */
+    private static final class Raw implements DiskReader {
+        private final InputStream in;
+        private final long bytes;
+        private final String name;
+        private long offset;
+
+        Raw(InputStream in, long bytes, String name) {
+            this.in = in;
+            this.bytes = bytes;
+            this.name = name;
+        }
+
+        @Override
+        public long bytes() {
+            return bytes;
+        }
+
+        @Override
+        public boolean hasEndedEarly() {
+            return offset < bytes;
+        }
+
         @Override
         public void copyTo(Sink sink) throws IOException {
             byte[] piece = new byte[OvaArchive.BUFFER_BYTES];
-            long offset = 0;
             int count;
             while ((count = in.readNBytes(piece, 0, piece.length)) > 0) {
                 if (offset + count > bytes) {
                     throw OvaException.needsUnpacking(name + " is larger than the disk's capacity");
+                }
+                if (count % Sizes.SECTOR_BYTES != 0) {
+                    throw OvaException.damaged(
+                            "%s has %s bytes, which is not a whole number of sectors, so it is truncated or not a disk"
+                                    .formatted(name, offset + count));
                 }
                 sink.write(offset, piece, count);
                 offset += count;

@@ -23,6 +23,7 @@ final class OvaFile extends InputStream {
     private OvaChecksums.Digests current;
     private long bytes;
     private boolean isAtEnd;
+    private boolean needsConfirmedLength;
 
     /**
      * @param first the one of {@link #firstMembers} at which the archive's cursor is
@@ -101,6 +102,11 @@ final class OvaFile extends InputStream {
                                 each -> each.compareTo(next) > 0 && chunk.matcher(each).matches());
     }
 
+    /** Makes {@link #checkComplete} fail unless a checksum or the declared size matches. */
+    void requireConfirmedLength() {
+        needsConfirmedLength = true;
+    }
+
     /**
      * Checks that the file was complete. Call it after {@link OvaArchive#verify}.
      *
@@ -121,6 +127,12 @@ final class OvaFile extends InputStream {
                     "%s has %s bytes, and the descriptor says %s"
                             .formatted(name, bytes, declaredBytes));
         }
-        return members.stream().allMatch(checksums::covers);
+        boolean isCovered = members.stream().allMatch(checksums::covers);
+        if (needsConfirmedLength && !isCovered && (declaredBytes == 0 || bytes != declaredBytes)) {
+            throw OvaException.damaged(
+                    name
+                            + " is shorter than the disk's capacity, and neither a checksum nor ovf:size confirms that it is whole");
+        }
+        return isCovered;
     }
 }

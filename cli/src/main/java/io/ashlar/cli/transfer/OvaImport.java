@@ -143,6 +143,9 @@ final class OvaImport {
                     new OvaFile(archive, Objects.requireNonNull(disk.file()), member, file == null);
             try (DiskReader reader = OvaDisks.open(stored, disk, file)) {
                 write(disk, reader);
+                if (reader.hasEndedEarly()) {
+                    stored.requireConfirmedLength();
+                }
             }
             stored.transferTo(OutputStream.nullOutputStream());
             read.add(stored);

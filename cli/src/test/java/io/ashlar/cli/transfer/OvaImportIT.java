@@ -24,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * An OVA's disks arrive unchanged, or no volume remains. {@code ImagesIT} has other programs'
@@ -245,6 +247,42 @@ class OvaImportIT {
         assertRefused(fromPipe(Arrays.copyOf(ova, ova.length / 2)), "truncated");
         TestOva tooShort = described("a.vmdk", "ovf:size='999999'").add("a.vmdk", vmdk);
         assertRefused(fromFile(tooShort.tar()), "the descriptor says 999999");
+    }
+
+    private static TestOva rawDisk(byte[] contents, String format, String more) {
+        String disk = disk(1, DISK_BYTES).replace(TestOva.STREAM_OPTIMIZED, format);
+        return new TestOva()
+                .add("vm.ovf", descriptor(file(1, "a.img", more), disk))
+                .add("a.img", contents);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raw", ""})
+    void aShortRawDiskNeedsASizeOrAChecksum(String format) throws Exception {
+        assertImported(fromFile(rawDisk(first, format, "").tar()), first);
+        byte[] cut = Arrays.copyOf(first, GRAIN);
+        for (String size : List.of("", "ovf:size='512'")) {
+            byte[] ova = rawDisk(cut, format, size).tar();
+            assertRefused(fromFile(ova), "a.img is shorter than the disk's capacity");
+            assertRefused(fromPipe(ova), "a.img is shorter than the disk's capacity");
+        }
+        assertImported(fromFile(rawDisk(cut, format, "ovf:size='65536'").tar()), cut);
+        assertImported(fromPipe(rawDisk(cut, format, "").addManifest().tar()), cut);
+    }
+
+    @Test
+    void aRawDiskHasWholeSectors() throws Exception {
+        byte[] ova = rawDisk(Arrays.copyOf(first, GRAIN + 1), "raw", "").addManifest().tar();
+        assertRefused(fromFile(ova), "not a whole number of sectors");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"<!DOCTYPE html><title>404</title>", "KDMV", "vhdxfile"})
+    void aRawDiskIsNoOtherKindOfFile(String start) throws Exception {
+        byte[] contents = Arrays.copyOf(start.getBytes(StandardCharsets.US_ASCII), DISK_BYTES);
+        assertRefused(
+                fromFile(rawDisk(contents, "raw", "").addManifest().tar()),
+                "the descriptor says raw");
     }
 
     @Test
