@@ -15,6 +15,7 @@ final class Qcow2Layout {
     private static final int L1_SIZE = 36;
     private static final int L1_TABLE_OFFSET = 40;
     private static final int INCOMPATIBLE_FEATURES = 72;
+    private static final long COMPRESSION_TYPE = 1 << 3;
     private static final long EXTENDED_L2 = 1 << 4;
 
     private static final long OFFSET_MASK = 0x00FF_FFFF_FFFF_FE00L;
@@ -33,9 +34,7 @@ final class Qcow2Layout {
         this.diskBytes = diskBytes;
         clusterBits = (int) file.unsignedInt(CLUSTER_BITS);
         clusterBytes = 1 << clusterBits;
-        isExtended =
-                file.unsignedInt(VERSION) > 2
-                        && (file.longAt(INCOMPATIBLE_FEATURES) & EXTENDED_L2) != 0;
+        isExtended = hasFeature(EXTENDED_L2);
     }
 
     static void check(ImageFile file, long diskBytes) throws IOException {
@@ -75,11 +74,31 @@ final class Qcow2Layout {
     }
 
     /** The entry has the offset of the data, and above it the number of further sectors. */
-    private void checkCompressed(long entry) throws DamagedImageException {
+    private void checkCompressed(long entry) throws IOException {
         int countBits = clusterBits - Byte.SIZE;
         int offsetBits = COMPRESSED_BIT - countBits;
         long offset = entry & ((1L << offsetBits) - 1);
         long sectors = 1 + ((entry >>> offsetBits) & ((1L << countBits) - 1));
-        file.require(offset - offset % Sizes.SECTOR_BYTES, sectors * Sizes.SECTOR_BYTES);
+        long end = offset - offset % Sizes.SECTOR_BYTES + sectors * Sizes.SECTOR_BYTES;
+        // The file may end with the data, within its last sector.
+        file.require(Math.max(offset, end - Sizes.SECTOR_BYTES), 1);
+        if (end > file.bytes()) {
+            // QEMU would pad the data with zeros, which can decompress to wrong contents.
+            ByteBuffer data = file.read(offset, (int) (file.bytes() - offset));
+            if (!(isZstd()
+                    ? CompressedData.isWholeZstd(data)
+                    : CompressedData.isWholeDeflate(data, clusterBytes))) {
+                throw file.damaged("its last compressed cluster is incomplete");
+            }
+        }
+    }
+
+    /** Zstandard is the only other compression type than the default. */
+    private boolean isZstd() throws IOException {
+        return hasFeature(COMPRESSION_TYPE);
+    }
+
+    private boolean hasFeature(long bit) throws IOException {
+        return file.unsignedInt(VERSION) > 2 && (file.longAt(INCOMPATIBLE_FEATURES) & bit) != 0;
     }
 }

@@ -106,6 +106,30 @@ class DamagedImagesIT {
         check("a.qcow2", 5 << 16);
     }
 
+    /** Unlike a conversion, a compressed write does not pad the file to a whole sector. */
+    @ParameterizedTest
+    @CsvSource({"zlib", "zstd"})
+    void aQcow2MayEndWithItsCompressedData(String type) throws Exception {
+        shell(
+                """
+                qemu-img create -q -f qcow2 -o compression_type=%s a.qcow2 5M
+                head -c 1M disk > low; tail -c 1M disk > high
+                qemu-io -c 'write -s low 0 1M' -c 'write -s high 4M 960k' a.qcow2
+                tail -c 64K disk > last; qemu-io -c 'write -c -s last 5056k 64k' a.qcow2
+                """
+                        .formatted(type));
+        Path image = files.resolve("a.qcow2");
+        byte[] whole = Files.readAllBytes(image);
+        int tail = whole.length % SECTOR;
+        assertThat(tail).isPositive();
+        assertThat(isImported("a.qcow2")).as(cluster.err.toString()).isTrue();
+        assertThat(isRight()).isTrue();
+        for (int cut : new int[] {1, 2, 5, 20, tail / 2, tail - 1, tail, tail + 1}) {
+            Files.write(image, Arrays.copyOf(whole, whole.length - cut));
+            assertThat(isImported("a.qcow2")).as("without its last %s bytes", cut).isFalse();
+        }
+    }
+
     @Test
     void aDiskOfEsxiIsRightOrRefused() throws Exception {
         Files.write(files.resolve("a-flat.vmdk"), disk);
