@@ -200,7 +200,12 @@ record DiskImage(
         }
         String how;
         if (inner == ImageKind.OVA) {
-            how = "so decompress it in a pipeline: " + unpack + " | " + typed.with("-");
+            how =
+                    "so decompress it in a pipeline: "
+                            + unpack
+                            + " | "
+                            + typed.with("-")
+                            + (check.hasSize() && check.given() == null ? " --format ova" : "");
         } else if (inner == ImageKind.TAR) {
             how =
                     "not a disk; unpack it, and import the disk that is in it: "

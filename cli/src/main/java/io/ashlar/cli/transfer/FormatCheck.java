@@ -13,8 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param file null for a pipe, whose name says nothing
  * @param bytes the file's size
  * @param given the value of {@code --format}
+ * @param hasSize whether {@code --size} is given, which for a pipe suggests raw data
  */
-record FormatCheck(String name, @Nullable Path file, long bytes, @Nullable ImportFormat given) {
+record FormatCheck(
+        String name,
+        @Nullable Path file,
+        long bytes,
+        @Nullable ImportFormat given,
+        boolean hasSize) {
     static final String OR_RAW = "; to import these bytes as raw data, add --format raw";
 
     /** Whether the user or the file's name confirms contents of this format. */
@@ -22,7 +28,10 @@ record FormatCheck(String name, @Nullable Path file, long bytes, @Nullable Impor
         if (given != null) {
             return given == found;
         }
-        if (file == null || ImportFormat.named(file) == found) {
+        if (file == null) {
+            return !(hasSize && found == ImportFormat.ova);
+        }
+        if (ImportFormat.named(file) == found) {
             return true;
         }
         return switch (found) {
@@ -57,7 +66,11 @@ record FormatCheck(String name, @Nullable Path file, long bytes, @Nullable Impor
                     + " or one of several files of an image; copy it again, or import the image's descriptor"
                     + OR_RAW;
         }
-        return " looks like %s, but its name does not say so; to import the disk that is in it, add --format %s%s"
-                .formatted(found.description(), found, OR_RAW);
+        return " looks like %s, but %s; to import the disk that is in it, add --format %s%s"
+                .formatted(
+                        found.description(),
+                        file == null ? "--size suggests raw data" : "its name does not say so",
+                        found,
+                        OR_RAW);
     }
 }

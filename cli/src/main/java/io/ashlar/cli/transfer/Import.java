@@ -127,7 +127,7 @@ final class Import {
                 new BufferedInputStream(
                         new SequenceInputStream(new ByteArrayInputStream(start), in), 1 << 16);
         Path seekable = bytes == RawSource.UNKNOWN ? null : file;
-        var check = new FormatCheck(name, seekable, bytes, wanted.format());
+        var check = new FormatCheck(name, seekable, bytes, wanted.format(), wanted.bytes() != null);
         if (!wanted.isPlain()
                 && OvaArchive.isTar(start)
                 && (check.allows(ImportFormat.ova) || OvaArchive.startsWithDescriptor(start))) {

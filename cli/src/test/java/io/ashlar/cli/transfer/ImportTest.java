@@ -76,6 +76,25 @@ class ImportTest {
         assertThat(cluster.imported).isEqualTo(Arrays.copyOf(disk, 4 * MIB));
     }
 
+    /** Protects the copy of a volume that holds an OVA. */
+    @Test
+    void aPipeWithASizeIsNotUnpackedAsAnOvaUnlessAsked() throws IOException {
+        byte[] inner = Arrays.copyOf(disk, MIB);
+        String descriptor = TestOva.descriptor(TestOva.file(1, "a.vmdk", ""), TestOva.disk(1, MIB));
+        byte[] ova =
+                new TestOva().add("vm.ovf", descriptor).add("a.vmdk", TestOva.vmdk(inner)).tar();
+        byte[] holder = Arrays.copyOf(ova, 2 * MIB);
+        assertThat(pipe(holder, "volume", "import", "-", "v", "--size", "2MiB")).isEqualTo(1);
+        assertThat(cluster.err.toString()).contains("--format ova", "--format raw");
+        assertThat(cluster.changes).isEmpty();
+
+        assertThat(pipe(holder, "volume", "import", "-", "v", "--size=2MiB", "--format=raw"))
+                .isZero();
+        assertThat(cluster.imported).isEqualTo(holder);
+        assertThat(pipe(ova, "volume", "import", "-", "v", "--size=2MiB", "--format=ova")).isZero();
+        assertThat(cluster.imported).isEqualTo(Arrays.copyOf(inner, 2 * MIB));
+    }
+
     /** Protects who mistypes what fills the pipe: no volume is made for nothing. */
     @Test
     void aPipeThatEndsAtOnceMakesNoVolume() {
