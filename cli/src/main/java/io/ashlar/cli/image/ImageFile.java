@@ -142,11 +142,41 @@ final class ImageFile implements Closeable {
 
     /** Throws if an unused range from an offset on has room for a block, and is not all zeros. */
     void checkNoLostBlock(long from, long blockBytes) throws IOException {
+        checkNoLostBlock(from, blockBytes, 0);
+    }
+
+    /**
+     * @param discarded how many blocks may have stayed in the file without a reference
+     */
+    void checkNoLostBlock(long from, long blockBytes, long discarded) throws IOException {
+        long unreferenced = 0;
         for (Range range : unused(from)) {
             if (range.end() - range.start() >= blockBytes && !isZero(range)) {
-                throw lostBlock(range.start());
+                // The blocks adjoin the start or the end of the range.
+                long slack = (range.end() - range.start()) % blockBytes;
+                long blocks = blocksWithData(range.start(), range.end(), blockBytes);
+                if (slack > 0) {
+                    blocks =
+                            Math.min(
+                                    blocks,
+                                    blocksWithData(range.start() + slack, range.end(), blockBytes));
+                }
+                unreferenced += Math.max(1, blocks);
+                if (unreferenced > discarded) {
+                    throw lostBlock(range.start());
+                }
             }
         }
+    }
+
+    private long blocksWithData(long start, long end, long blockBytes) throws IOException {
+        long count = 0;
+        for (long at = start; at <= end - blockBytes; at += blockBytes) {
+            if (!isZero(new Range(at, at + blockBytes))) {
+                count++;
+            }
+        }
+        return count;
     }
 
     private boolean isZero(Range range) throws IOException {

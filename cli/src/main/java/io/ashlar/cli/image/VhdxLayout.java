@@ -43,8 +43,8 @@ final class VhdxLayout {
     private final ImageFile file;
     private final long diskBytes;
 
-    /** Whether the guest has discarded blocks, whose data stays in the file. */
-    private boolean hasDiscards;
+    /** The blocks that the guest has discarded, whose data may stay in the file. */
+    private long discarded;
 
     private VhdxLayout(ImageFile file, long diskBytes) {
         this.file = file;
@@ -75,9 +75,7 @@ final class VhdxLayout {
                         useBlock(index - index / (chunkRatio + 1), value, blockBytes);
                     }
                 });
-        if (!hasDiscards) {
-            file.checkNoLostBlock(0, blockBytes);
-        }
+        file.checkNoLostBlock(0, blockBytes, discarded);
     }
 
     /** One of the two headers may be invalid. */
@@ -95,7 +93,7 @@ final class VhdxLayout {
         int state = (int) (entry & (MIB - 1));
         switch (state) {
             case FULLY_PRESENT -> file.useBlock(entry - state, block, blockBytes, diskBytes);
-            case UNDEFINED, UNMAPPED -> hasDiscards = true;
+            case UNDEFINED, UNMAPPED -> discarded++;
             case NOT_PRESENT, ZERO -> {}
             default -> throw file.damaged("block " + block + " has an invalid state");
         }

@@ -22,8 +22,8 @@ final class VmdkGrains {
     private final VmdkHeader header;
     private final long grainBytes;
 
-    /** Whether the guest has discarded grains, whose data stays in the file. */
-    private boolean hasDiscards;
+    /** The grains that the guest has zeroed, whose data may stay in the file. */
+    private long discarded;
 
     private VmdkGrains(ImageFile file, VmdkHeader header) {
         this.file = file;
@@ -51,16 +51,40 @@ final class VmdkGrains {
     private void check() throws IOException {
         long overheadBytes = header.overhead() * SECTOR;
         file.require(0, overheadBytes);
-        file.useTable(
-                header.directory() * SECTOR,
-                Math.ceilDiv(header.capacity(), header.grainSectors() * header.tableEntries()),
-                Integer.BYTES,
-                this::useTable);
+        file.useTable(header.directory() * SECTOR, tables(), Integer.BYTES, this::useTable);
         if (header.isStream()) {
             checkNoLostMarker(overheadBytes);
-        } else if (!hasDiscards) {
-            file.checkNoLostBlock(overheadBytes, grainBytes);
+        } else if (!header.hasZeroedGrains() || !hasIdenticalRedundantTables()) {
+            file.checkNoLostBlock(overheadBytes, grainBytes, discarded);
         }
+    }
+
+    private long tables() {
+        return Math.ceilDiv(header.capacity(), header.grainSectors() * header.tableEntries());
+    }
+
+    /**
+     * A grain that is zeroed and written again leaves its old data behind without a trace in the
+     * tables, so only their second copy can show that no entry is lost. Every table must exist,
+     * because one run of zeros over both copies also clears a directory.
+     */
+    private boolean hasIdenticalRedundantTables() throws IOException {
+        if (header.redundantDirectory() == 0) {
+            return false;
+        }
+        int tableBytes = header.tableEntries() * Integer.BYTES;
+        for (long at = 0; at < tables() * Integer.BYTES; at += Integer.BYTES) {
+            long table = file.unsignedInt(header.directory() * SECTOR + at);
+            long copy = file.unsignedInt(header.redundantDirectory() * SECTOR + at);
+            if (table == UNALLOCATED
+                    || copy == UNALLOCATED
+                    || table == copy
+                    || !file.read(table * SECTOR, tableBytes)
+                            .equals(file.read(copy * SECTOR, tableBytes))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void useTable(long number, long sector) throws IOException {
@@ -75,7 +99,7 @@ final class VmdkGrains {
 
     private void useGrain(long grain, long sector) throws IOException {
         if (sector == UNALLOCATED || sector == ZEROED) {
-            hasDiscards |= sector == ZEROED;
+            discarded += sector == ZEROED ? 1 : 0;
             return;
         }
         long offset = sector * SECTOR;

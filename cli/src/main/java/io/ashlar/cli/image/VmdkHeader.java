@@ -10,16 +10,20 @@ import org.jspecify.annotations.Nullable;
  * Positions and sizes count sectors, and are not validated.
  *
  * @param isStream whether grains are compressed, and have markers
+ * @param hasZeroedGrains whether an entry can mark a grain as zeroed
+ * @param redundantDirectory 0 if the tables have no second copy
  * @param directory {@link #DIRECTORY_AT_END} if only the footer has the position
  * @param overhead the sectors before the first grain
  */
 public record VmdkHeader(
         boolean isStream,
+        boolean hasZeroedGrains,
         long capacity,
         long grainSectors,
         long descriptor,
         long descriptorSectors,
         int tableEntries,
+        long redundantDirectory,
         long directory,
         long overhead) {
     static final long DIRECTORY_AT_END = -1;
@@ -40,8 +44,11 @@ public record VmdkHeader(
     private static final int DESCRIPTOR_OFFSET = 28;
     private static final int DESCRIPTOR_SIZE = 36;
     private static final int ENTRIES_PER_TABLE = 44;
+    private static final int REDUNDANT_DIRECTORY_OFFSET = 48;
     private static final int DIRECTORY_OFFSET = 56;
     private static final int OVERHEAD = 64;
+    private static final int REDUNDANT_TABLES = 1 << 1;
+    private static final int ZEROED_GRAINS = 1 << 2;
     private static final int COMPRESSED_WITH_MARKERS = 3 << 16;
     private static final long DESCRIPTOR_SECTORS_MAX = 2048;
 
@@ -55,11 +62,15 @@ public record VmdkHeader(
         }
         return new VmdkHeader(
                 (fields.getInt(FLAGS) & COMPRESSED_WITH_MARKERS) == COMPRESSED_WITH_MARKERS,
+                (fields.getInt(FLAGS) & ZEROED_GRAINS) != 0,
                 fields.getLong(CAPACITY),
                 fields.getLong(GRAIN_SIZE),
                 fields.getLong(DESCRIPTOR_OFFSET),
                 Math.clamp(fields.getLong(DESCRIPTOR_SIZE), 0, DESCRIPTOR_SECTORS_MAX),
                 fields.getInt(ENTRIES_PER_TABLE),
+                (fields.getInt(FLAGS) & REDUNDANT_TABLES) == 0
+                        ? 0
+                        : fields.getLong(REDUNDANT_DIRECTORY_OFFSET),
                 fields.getLong(DIRECTORY_OFFSET),
                 fields.getLong(OVERHEAD));
     }

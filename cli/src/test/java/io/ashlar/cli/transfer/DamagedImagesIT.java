@@ -9,6 +9,7 @@ import io.ashlar.common.stream.StreamWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +46,11 @@ class DamagedImagesIT {
     private static final int SAMPLES = Integer.getInteger("ashlar.samples", 4);
     private static final int SECTOR = 512;
     private static final int MIB = 1 << 20;
+
+    private static final int VMDK_FLAGS = 8;
+    private static final int VMDK_REDUNDANT_DIRECTORY = 48;
+    private static final int VMDK_DIRECTORY = 56;
+    private static final byte VMDK_WITHOUT_REDUNDANT_TABLES = 0b101;
 
     @TempDir private Path files;
     private FakeCluster cluster;
@@ -128,6 +134,73 @@ class DamagedImagesIT {
             Files.write(image, Arrays.copyOf(whole, whole.length - cut));
             assertThat(isImported("a.qcow2")).as("without its last %s bytes", cut).isFalse();
         }
+    }
+
+    /** QEMU does not discard VHDX blocks, so the test sets their state as Hyper-V does. */
+    @Test
+    void aDiscardedVhdxBlockExcusesOnlyOneUnreferencedBlock() throws Exception {
+        shell("qemu-img convert -f raw -O vhdx -o block_size=1M disk a.vhdx");
+        int table = 2 * MIB;
+        byte unmapped = 3;
+        patch("a.vhdx", table, new byte[] {unmapped});
+        assertThat(isImported("a.vhdx")).as(cluster.err.toString()).isTrue();
+        patch("a.vhdx", table + 4 * Long.BYTES, new byte[Long.BYTES]);
+        assertHasLostBlock("a.vhdx");
+    }
+
+    @Test
+    void aZeroedGrainExcusesOnlyOneUnreferencedGrain() throws Exception {
+        createVmdkWithZeroedGrain();
+        patch("a.vmdk", VMDK_FLAGS, new byte[] {VMDK_WITHOUT_REDUNDANT_TABLES});
+        assertThat(isImported("a.vmdk")).as(cluster.err.toString()).isTrue();
+        patch("a.vmdk", firstGrainTable(VMDK_DIRECTORY) + Integer.BYTES, new byte[Integer.BYTES]);
+        assertHasLostBlock("a.vmdk");
+    }
+
+    /** The rewrite allocates a new grain, and no entry accounts for the old one. */
+    @Test
+    void aVmdkWithARewrittenGrainIsAcceptedIfItsTablesAgree() throws Exception {
+        createVmdkWithZeroedGrain();
+        shell("qemu-io -c 'write -s disk 0 64k' a.vmdk");
+        check("a.vmdk", Integer.MAX_VALUE);
+
+        byte[] whole = Files.readAllBytes(files.resolve("a.vmdk"));
+        int table = firstGrainTable(VMDK_DIRECTORY);
+        int copy = firstGrainTable(VMDK_REDUNDANT_DIRECTORY);
+        patch("a.vmdk", table + Integer.BYTES, new byte[Integer.BYTES]);
+        assertHasLostBlock("a.vmdk");
+
+        Files.write(files.resolve("a.vmdk"), whole);
+        patch("a.vmdk", copy - SECTOR, new byte[table + 2 * SECTOR - copy]);
+        assertHasLostBlock("a.vmdk");
+    }
+
+    private void createVmdkWithZeroedGrain() throws Exception {
+        shell(
+                """
+                qemu-img create -q -f vmdk -o zeroed_grain=on a.vmdk 5M
+                tail -c 1M disk > high
+                qemu-io -c 'write -s disk 0 1M' -c 'write -s high 4M 1M' -c 'write -z 0 64k' a.vmdk
+                """);
+    }
+
+    /** The offset of the first table of the directory that a field of the header names. */
+    private int firstGrainTable(int field) throws IOException {
+        ByteBuffer image =
+                ByteBuffer.wrap(Files.readAllBytes(files.resolve("a.vmdk")))
+                        .order(ByteOrder.LITTLE_ENDIAN);
+        return image.getInt(image.getInt(field) * SECTOR) * SECTOR;
+    }
+
+    private void patch(String name, int offset, byte[] bytes) throws IOException {
+        byte[] image = Files.readAllBytes(files.resolve(name));
+        System.arraycopy(bytes, 0, image, offset, bytes.length);
+        Files.write(files.resolve(name), image);
+    }
+
+    private void assertHasLostBlock(String name) {
+        assertThat(isImported(name)).isFalse();
+        assertThat(cluster.err.toString()).contains("no table refers to its data");
     }
 
     @Test
