@@ -169,7 +169,8 @@ record DiskImage(
                     InputStream in = Files.newInputStream(raw);
                     Files.delete(raw); // the data stays readable until the stream is closed
                     return in;
-                });
+                },
+                () -> QemuImg.readAll(image, kind.program(), diskBytes));
     }
 
     private void tell(String what) {

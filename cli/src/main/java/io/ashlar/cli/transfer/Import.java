@@ -127,6 +127,10 @@ final class Import {
                 new BufferedInputStream(
                         new SequenceInputStream(new ByteArrayInputStream(start), in), 1 << 16);
         Path seekable = bytes == RawSource.UNKNOWN ? null : file;
+        if (seekable == null && confirmation.isDryRun()) {
+            err.println(
+                    "ashlar: warning: a dry run checks only the beginning of a pipe; to verify the data, name a file");
+        }
         var check = new FormatCheck(name, seekable, bytes, wanted.format(), wanted.bytes() != null);
         if (!wanted.isPlain()
                 && OvaArchive.isTar(start)
@@ -188,7 +192,11 @@ final class Import {
                         wanted.resume(),
                         encrypted);
         if (confirmation.isDryRun()) {
-            return target.tried(request);
+            Result tried = target.tried(request);
+            if (!isPipe) {
+                verify(reader, in, name);
+            }
+            return tried;
         }
         if (header.base().isPresent()) {
             askForHosts();
@@ -205,9 +213,7 @@ final class Import {
                     case StreamRecord.End _ -> isOver = true;
                 }
             }
-            if (in.read() >= 0) {
-                throw new WireFormatException("there is data after its end");
-            }
+            requireEnd(in);
             writer.finish();
         } catch (EOFException e) {
             progress.end();
@@ -235,6 +241,24 @@ final class Import {
                         begun.stream(), header.snapshot().name(), header.snapshot().id()),
                 name,
                 progress.end());
+    }
+
+    private static void verify(StreamReader reader, InputStream in, String name)
+            throws IOException {
+        try {
+            while (!(reader.next() instanceof StreamRecord.End)) {
+                // The reader verifies each record.
+            }
+            requireEnd(in);
+        } catch (WireFormatException | EOFException e) {
+            throw refused(name, e);
+        }
+    }
+
+    private static void requireEnd(InputStream in) throws IOException {
+        if (in.read() >= 0) {
+            throw new WireFormatException("there is data after its end");
+        }
     }
 
     /**
@@ -268,7 +292,13 @@ final class Import {
         }
         var request = ImportTarget.newVolume(wanted, whole, contents.fingerprint());
         if (confirmation.isDryRun()) {
-            return target.tried(request);
+            Result tried = target.tried(request);
+            try {
+                contents.verifier().verify();
+            } catch (IOException e) {
+                throw refused(contents.name(), unreadable(e));
+            }
+            return tried;
         }
         Schemas.Import begun = target.begin(request);
         Thread atEnd = ImportTarget.atShutdown(target::printResumeHint);
@@ -303,8 +333,12 @@ final class Import {
             if (begun.position() > 0) {
                 throw e;
             }
-            throw new WireFormatException("it cannot be read: " + Reason.of(e));
+            throw unreadable(e);
         }
+    }
+
+    private static WireFormatException unreadable(IOException cause) {
+        return new WireFormatException("it cannot be read: " + Reason.of(cause));
     }
 
     /** Detects truncation: a pipe can end early, and a file can shrink during the import. */

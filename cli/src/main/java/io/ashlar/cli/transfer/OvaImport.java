@@ -85,10 +85,13 @@ final class OvaImport {
             if (isDryRun || (disks.size() > 1 && !wanted.resume())) {
                 Import.Result tried = combined(disks.stream().map(this::tried).toList());
                 if (isDryRun) {
+                    if (file != null) {
+                        readFiles(archive, byMember, file);
+                    }
                     return tried;
                 }
             }
-            writeFiles(archive, byMember, file);
+            readFiles(archive, byMember, file);
             for (OvfDescriptor.Disk disk : disks) {
                 if (disk.file() == null) {
                     write(disk, null);
@@ -130,8 +133,8 @@ final class OvaImport {
         return byMember;
     }
 
-    /** Writes the disks in the order of the archive, and verifies them. */
-    private void writeFiles(
+    /** Verifies the disks in the order of the archive and, except in a dry run, writes them. */
+    private void readFiles(
             OvaArchive archive, Map<String, OvfDescriptor.Disk> remaining, @Nullable Path file)
             throws IOException {
         List<OvaFile> read = new ArrayList<>();
@@ -142,7 +145,12 @@ final class OvaImport {
             var stored =
                     new OvaFile(archive, Objects.requireNonNull(disk.file()), member, file == null);
             try (DiskReader reader = OvaDisks.open(stored, disk, file)) {
-                write(disk, reader);
+                if (isDryRun) {
+                    volumeBytes(disk, reader.bytes()); // refuses a --size that is too small
+                    reader.copyTo((_, _, _) -> {});
+                } else {
+                    write(disk, reader);
+                }
                 if (reader.hasEndedEarly()) {
                     stored.requireConfirmedLength();
                 }

@@ -168,6 +168,15 @@ public final class QemuImg {
         run(command);
     }
 
+    /** Decodes all data of an image, and discards it. */
+    static void readAll(Path image, String format, long diskBytes) throws IOException {
+        List<String> command =
+                new ArrayList<>(List.of("qemu-img", "convert", "-n", "--target-is-zero"));
+        command.addAll(source(image, format));
+        command.addAll(List.of("--target-image-opts", "driver=null-co,size=" + diskBytes));
+        run(command);
+    }
+
     /**
      * The arguments that name an image. For some VHD creators qemu-img would derive the size from
      * the geometry, and truncate the disk.

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param bytes its size; {@link #UNKNOWN} for a pipe
  * @param fingerprint a fingerprint that identifies it on a resume
  * @param opener opens it at the first byte
+ * @param verifier for a dry run
  */
-record RawSource(String name, long bytes, String fingerprint, Opener opener) {
+record RawSource(String name, long bytes, String fingerprint, Opener opener, Verifier verifier) {
     static final long UNKNOWN = -1;
 
     /** The fingerprint covers this many leading bytes. */
@@ -32,6 +33,16 @@ record RawSource(String name, long bytes, String fingerprint, Opener opener) {
 
     interface Opener {
         InputStream open() throws IOException;
+    }
+
+    /** Finds the damage that shows only when the data is decoded. */
+    interface Verifier {
+        void verify() throws IOException;
+    }
+
+    /** For data that is stored as it is, and has nothing to verify. */
+    RawSource(String name, long bytes, String fingerprint, Opener opener) {
+        this(name, bytes, fingerprint, opener, () -> {});
     }
 
     /** The size of a file or block device; {@link #UNKNOWN} for anything else. */
