@@ -4587,13 +4587,13 @@ components:
       type: object
       additionalProperties: false
       properties:
-        volumes: {type: [array, 'null'], items: {type: string}, description: 'Replaces the list, and needs everySeconds and keep. Without it, any field that is absent stays as it is, which needs format version 6'}
+        volumes: {type: [array, 'null'], items: {type: string}, description: 'Replaces the list, and needs everySeconds and keep. Without it, any field that is absent stays as it is'}
         everySeconds: {type: [integer, 'null'], format: int64, description: 'Whole minutes, up to 366 days'}
         atSeconds: {type: [integer, 'null'], format: int64, description: 0 if absent}
         keep: {type: [integer, 'null']}
         lockSeconds: {type: [integer, 'null'], format: int64, description: 'How long to lock each snapshot; unchanged if absent. Needs format version 3'}
-        addVolumes: {type: [array, 'null'], items: {type: string}, description: 'Instead of volumes: adds these, and keeps the others. Needs format version 6'}
-        removeVolumes: {type: [array, 'null'], items: {type: string}, description: 'Instead of volumes: removes these, which may also be deleted ones. Needs format version 6'}
+        addVolumes: {type: [array, 'null'], items: {type: string}, description: 'Instead of volumes: adds these, and keeps the others'}
+        removeVolumes: {type: [array, 'null'], items: {type: string}, description: 'Instead of volumes: removes these, which may also be deleted ones'}
     BackupRepository:
       type: object
       required: [name, url]
@@ -4678,8 +4678,8 @@ components:
         labels: {type: [array, 'null'], items: {type: string}, description: 'Each KEY or KEY=VALUE; also selects the volumes that have all of them. Needs format version 3'}
         project: {type: [string, 'null'], description: 'Also selects its volumes, or with labels those that match both; empty for none. Needs format version 3'}
         forgetLost: {type: [boolean, 'null'], description: 'Stop reporting the backups that the repository has lost'}
-        addVolumes: {type: [array, 'null'], items: {type: string}, description: 'Instead of volumes: adds these, and keeps the others. Needs format version 6'}
-        removeVolumes: {type: [array, 'null'], items: {type: string}, description: 'Instead of volumes: removes these, which may also be deleted ones. Needs format version 6'}
+        addVolumes: {type: [array, 'null'], items: {type: string}, description: 'Instead of volumes: adds these, and keeps the others'}
+        removeVolumes: {type: [array, 'null'], items: {type: string}, description: 'Instead of volumes: removes these, which may also be deleted ones'}
     BackupPolicy:
       type: object
       required: [name, repository, volumes, everySeconds, atSeconds, keepLast, keepDaily, keepWeekly, keepMonthly, bytesPerSecond, verifySeconds, series, isRequested, isVerifying, damaged, repositoryBytes]

@@ -20,6 +20,7 @@ import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.hosts.HostRecord;
 import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.hosts.MappingBook;
+import io.ashlar.metadata.hosts.ViewPolicy;
 import io.ashlar.metadata.jobs.JobBoard;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.locks.LockBook;
@@ -235,6 +236,10 @@ final class FakeLog {
         append(state.volumes(), nodes, state.mappings(), state.nextVolumeId());
     }
 
+    static Command assumingDetached(Command change) {
+        return new HostCommand.WithViewPolicy(ViewPolicy.ASSUME_DETACHED, change);
+    }
+
     Outcome apply(Command command) {
         return switch (command) {
             case VolumeCommand.TakeOwnership c ->
@@ -255,6 +260,8 @@ final class FakeLog {
                     HostCommand.UnmapVolume _,
                     HostCommand.MapWithMode _,
                     HostCommand.FenceHost _,
+                    HostCommand.ReportViews _,
+                    HostCommand.WithViewPolicy _,
                     ClusterCommand.SetRdmaPortals _,
                     ProjectCommand.CreateProject _,
                     VolumeCommand.RenameVolume _,

@@ -52,7 +52,9 @@ class ImportTest {
     }
 
     private void begin() {
-        change(held -> new VolumeCommand.BeginImport(volume, held.get(volume), STREAM, 0));
+        change(held ->
+                FakeLog.assumingDetached(
+                        new VolumeCommand.BeginImport(volume, held.get(volume), STREAM, 0)));
     }
 
     private void finish() {

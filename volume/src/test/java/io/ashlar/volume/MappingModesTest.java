@@ -64,8 +64,13 @@ class MappingModesTest {
     private void remapReadOnly() {
         world.log.apply(new HostCommand.UnmapVolume(HOST, volume));
         world.log.apply(
-                new HostCommand.MapWithMode(
-                        MappingTarget.host(HOST), volume, 0, new MappingMode(true, false), false));
+                FakeLog.assumingDetached(
+                        new HostCommand.MapWithMode(
+                                MappingTarget.host(HOST),
+                                volume,
+                                0,
+                                new MappingMode(true, false),
+                                false)));
     }
 
     private void fence() {
@@ -155,7 +160,7 @@ class MappingModesTest {
             assertThat(restricted.sendUntilTaken(request).error())
                     .isEqualTo(IoError.NO_SUCH_VOLUME);
         }
-        world.log.apply(new HostCommand.FenceHost(HOST, false));
+        world.log.apply(FakeLog.assumingDetached(new HostCommand.FenceHost(HOST, false)));
         assertThat(restricted.sendUntilTaken(write(3)).result).isEqualTo(IoResult.DONE);
         assertThat(value()).isEqualTo(3);
     }

@@ -300,7 +300,7 @@ class StreamProtocolTest {
                 List.of(
                         frame -> PeerFrame.stamp(frame, 5), // a gap
                         frame -> PeerFrame.stamp(frame, 0), // a repetition
-                        restamped(frame -> frame.setShort(4, 9)), // version
+                        restamped(frame -> frame.setShort(4, PeerFrame.VERSION_MAX + 1)), // version
                         restamped(frame -> frame.setShort(6, 99)), // type of no family
                         restamped(frame -> frame.setShort(6, Hello.TYPE)),
                         restamped(frame -> frame.setInt(8, 1)), // flags

@@ -82,7 +82,7 @@ final class UseGate {
                 if (waitedNanos <= context.settings().ageMax().toNanos()) {
                     return;
                 }
-                error = context.metadata().isInTouch() ? IoError.OVERLOADED : IoError.UNREACHABLE;
+                error = context.metadata().isInTouch() ? IoError.FENCED : IoError.UNREACHABLE;
             }
             line.removeFirst().done().accept(error);
         }
