@@ -181,11 +181,13 @@ sub reused_lun () {
     pve('deactivate_volumes', [$disk]);
 
     my $mapping = route('hosts', $host, 'volumes', "$SCFG->{'ashlar-prefix'}.vm-120-disk-0");
+    my $other   = $mapping =~ s/vm-120/vm-121/r;
     $api->change('PUT', $mapping, { lun => $lun });
     my $guest = open_device(activate($former));
     put_mark(scalar pve('path', $former), 0, 'former');
     $api->remove($mapping);
-    $api->change('PUT', $mapping =~ s/vm-120/vm-121/r, { lun => $lun });
+    like(error_of(sub { $api->change('PUT', $other, { lun => $lun }) }), qr/LUN $lun/, 'the LUN is refused');
+    $api->change('PUT', "$other?assumeDetached=true", { lun => $lun });
     my $path = activate($disk);
     is(get_mark($path, 0),  'mine', 'the device leads to its own volume');
     is(device_paths($path), $NODES, 'on all paths');
@@ -200,7 +202,7 @@ sub reused_lun () {
     wait_until(60, sub { Ashlar::Iscsi::scan($_, $lun) for $iscsi->sessions; $iscsi->disks == $NODES })
         or die "the disks did not appear\n";
     $api->remove($mapping);
-    $api->change('PUT', $mapping =~ s/vm-120/vm-121/r, { lun => $lun });
+    $api->change('PUT', "$other?assumeDetached=true", { lun => $lun });
     is(get_mark(activate($disk), 0), 'mine', 'unknown disks at the LUN are replaced');
     pve('vdisk_free', $_) for $former, $disk;
     ok(wait_until(60, sub { !@{ leftovers() } }), 'no device is left') or diag(explain(leftovers()));
