@@ -30,6 +30,9 @@ public record FormatVersion(int number, int wire, int state, int device) {
     public static final FormatVersion OLDEST = KNOWN.getFirst();
     public static final FormatVersion NEWEST = KNOWN.getLast();
 
+    /** That of the previous release: the oldest version in which a node serves and writes. */
+    public static final FormatVersion PREVIOUS = KNOWN.get(KNOWN.size() - 2);
+
     /**
      * @throws IllegalArgumentException if this build does not know it
      */

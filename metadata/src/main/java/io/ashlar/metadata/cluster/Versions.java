@@ -31,6 +31,16 @@ public record Versions(int active, SortedMap<NodeId, Build> builds) {
         return FormatVersion.numbered(active);
     }
 
+    /** Whether format version 6 is active. Until then, a node may run the previous release. */
+    public boolean isFormat6() {
+        return active >= 6;
+    }
+
+    /** Whether the cluster must be finalized before a node of this build can serve. */
+    public boolean isTooOldToServe() {
+        return active < FormatVersion.PREVIOUS.number();
+    }
+
     /** The newest format version that any node supports. */
     public int newestOfAny() {
         return builds.values().stream().mapToInt(Build::newestFormat).reduce(active, Math::max);
