@@ -19,7 +19,6 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.time.BootTimeClock;
 import io.ashlar.common.time.Clock;
-import io.ashlar.common.version.FormatVersion;
 import io.ashlar.replication.transport.EventLoopShard;
 import io.netty.channel.DefaultEventLoop;
 import java.io.IOException;
@@ -35,7 +34,7 @@ import java.util.stream.Stream;
  * The cost of small writes and of reads on an aged device, which one event loop drives as a node's
  * groups do (ADR 37).
  *
- * <p>Arguments: an empty directory on the disk to measure, MiB of data, the active format version.
+ * <p>Arguments: an empty directory on the disk to measure, and MiB of data.
  */
 public final class CommitBenchmark {
     private static final int GROUPS = 64;
@@ -65,11 +64,10 @@ public final class CommitBenchmark {
     public static void main(String[] arguments) throws Exception {
         Path path = Path.of(arguments[0]).resolve("device");
         int dataBlocks = Integer.parseInt(arguments[1]) * 256;
-        FormatVersion active = FormatVersion.numbered(Integer.parseInt(arguments[2]));
         DeviceConfig config = Devices.config(path);
         DefaultEventLoop loop = new DefaultEventLoop();
         Check.haltOnViolation();
-        try (ChunkDevice device = Devices.create(config, active)) {
+        try (ChunkDevice device = Devices.create(config)) {
             Shard shard = new EventLoopShard(loop, EventLoopShard::haltOnBug);
             new CommitBenchmark(path.resolve("blocks"), dataBlocks, device, shard).run();
         } finally {

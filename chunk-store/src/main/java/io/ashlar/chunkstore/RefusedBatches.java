@@ -63,9 +63,7 @@ public final class RefusedBatches {
                 forget(op.pg());
             } else if (op instanceof StoreOp.PutState) {
                 withoutState.remove(op.pg());
-            } else if (op instanceof StoreOp.ReplaceLog(var pg, var entries, long below)
-                    && entries.isEmpty()
-                    && below == Long.MAX_VALUE) {
+            } else if (op instanceof StoreOp.ReplaceLog(var pg, var entries) && entries.isEmpty()) {
                 withGap.remove(pg);
             }
         }

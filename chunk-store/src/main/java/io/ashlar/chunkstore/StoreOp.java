@@ -57,16 +57,8 @@ public sealed interface StoreOp {
     /** Stores the commit point. */
     record Committed(PgId pg, long sequence) implements StoreOp {}
 
-    /**
-     * Replaces the log entries below a sequence number, without changing any data. Later entries
-     * are in the log if and only if their appends were accepted.
-     */
-    record ReplaceLog(PgId pg, List<LogEntry> entries, long below) implements StoreOp {
-        /** Replaces the whole log. */
-        public ReplaceLog(PgId pg, List<LogEntry> entries) {
-            this(pg, entries, Long.MAX_VALUE);
-        }
-    }
+    /** Replaces the log, without changing any data. */
+    record ReplaceLog(PgId pg, List<LogEntry> entries) implements StoreOp {}
 
     /** Truncates the log up to and including a sequence number. */
     record TrimLog(PgId pg, long throughSequence) implements StoreOp {}

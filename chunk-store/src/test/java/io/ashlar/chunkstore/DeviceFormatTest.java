@@ -3,13 +3,12 @@ package io.ashlar.chunkstore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.chunkstore.rocks.FormerDevice;
 import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.RandomSource;
-import io.ashlar.common.version.FormatVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,25 +16,24 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A device gets version 5 only when the cluster's format allows it, and keeps its data. */
+/** A device of version 4 is upgraded, and keeps its data. */
 class DeviceFormatTest {
     /** More than half of the journal, so that there is a checkpoint. */
     private static final int WRITES = 600;
 
     @TempDir Path temporary;
     private Path directory;
-    private final AtomicReference<FormatVersion> active =
-            new AtomicReference<>(FormatVersion.OLDEST);
+    private volatile boolean mayUpgrade;
     private long written;
 
     @BeforeEach
     void format() {
         directory = temporary.resolve("device");
-        RocksChunkDevice.format(NumberedWrites.config(directory), RandomSource.system());
+        FormerDevice.formatVersion4(NumberedWrites.config(directory));
     }
 
     private TestDevice open(Path path) {
-        return new TestDevice(NumberedWrites.config(path), _ -> false, active::get);
+        return new TestDevice(NumberedWrites.config(path), _ -> false, () -> mayUpgrade);
     }
 
     private void write(TestDevice device, int count) {
@@ -55,12 +53,12 @@ class DeviceFormatTest {
             write(device, WRITES);
             assertThat(version()).isEqualTo("ashlar-device 4");
             assertThat(directory.resolve("synced")).doesNotExist();
-            active.set(FormatVersion.NEWEST);
+            mayUpgrade = true;
             write(device, 10);
             assertThat(version()).isEqualTo("ashlar-device 5");
             assertThat(NumberedWrites.verify(device)).isEqualTo(written);
         }
-        active.set(FormatVersion.OLDEST); // as when a node starts without its metadata
+        mayUpgrade = false;
         for (int start = 0; start < 2; start++) {
             try (TestDevice device = open(directory)) {
                 assertThat(NumberedWrites.verify(device)).isEqualTo(written);
@@ -70,11 +68,18 @@ class DeviceFormatTest {
         assertThat(version()).isEqualTo("ashlar-device 5");
     }
 
+    @Test
+    void aNewDeviceHasTheCurrentVersion() throws IOException {
+        directory = temporary.resolve("new");
+        RocksChunkDevice.format(NumberedWrites.config(directory), RandomSource.system());
+        assertThat(version()).isEqualTo("ashlar-device 5");
+    }
+
     /** Only the sync marker tells that the last record was acknowledged. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void refusesToUndoTheLastSyncedCommit(int format) throws IOException {
-        active.set(FormatVersion.numbered(format));
+    @ValueSource(booleans = {false, true})
+    void refusesToUndoTheLastSyncedCommit(boolean isUpgraded) throws IOException {
+        mayUpgrade = isUpgraded;
         Path image = temporary.resolve("image");
         try (TestDevice device = open(directory)) {
             write(device, 20);
@@ -89,7 +94,7 @@ class DeviceFormatTest {
     @ParameterizedTest
     @EnumSource
     void worksOnEveryKernel(Kernel kernel) {
-        active.set(FormatVersion.NEWEST);
+        mayUpgrade = true;
         for (int start = 0; start < 2; start++) {
             try (TestDevice device = kernel.call(() -> open(directory))) {
                 write(device, 20);

@@ -9,7 +9,6 @@ import io.ashlar.chunkstore.journal.PowerCut;
 import io.ashlar.chunkstore.rocks.FormerDevice;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.RandomSource;
-import io.ashlar.common.version.FormatVersion;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,8 +23,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * What versions 1 and 2 stored is moved to where new blocks go. Whatever comes in between, nobody
@@ -90,12 +87,10 @@ class FormerBlocksTest {
         }
     }
 
-    /** All is moved while hosts write, and the device then has the active version. */
-    @ParameterizedTest
-    @CsvSource({"1, 4", "2, 5"})
-    void whatWasStoredIsMovedWhileHostsWrite(int format, int deviceVersion) throws Exception {
-        FormatVersion active = format == 1 ? FormatVersion.OLDEST : FormatVersion.NEWEST;
-        try (TestDevice device = new TestDevice(config(directory), _ -> false, () -> active)) {
+    /** All is moved while hosts write, and the device then has the current version. */
+    @Test
+    void whatWasStoredIsMovedWhileHostsWrite() throws Exception {
+        try (TestDevice device = new TestDevice(config(directory))) {
             assertThat(device.device.formerBytes()).isPositive();
             RandomSource random = RandomSource.seeded(1);
             for (int i = 0; i < 200 && device.device.formerBytes() > 0; i++) {
@@ -107,7 +102,7 @@ class FormerBlocksTest {
             verify(device);
         }
         assertThat(Files.readString(directory.resolve("ashlar-device")))
-                .startsWith("ashlar-device " + deviceVersion + "\n");
+                .startsWith("ashlar-device 5\n");
         try (TestDevice device = new TestDevice(config(directory))) {
             assertThat(device.device.formerBytes()).isZero();
             verify(device);

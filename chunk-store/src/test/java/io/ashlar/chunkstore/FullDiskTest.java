@@ -29,7 +29,7 @@ class FullDiskTest {
     void mount() throws IOException {
         disk = SmallDisk.mount(directory, 160);
         device = new ModelledDevice(disk.device(), Kernel.ALLOWS_ALL);
-        device.finalizeUpgrade();
+        device.allowUpgrade();
     }
 
     @AfterEach

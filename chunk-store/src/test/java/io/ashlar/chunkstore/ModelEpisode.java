@@ -45,7 +45,7 @@ final class ModelEpisode {
         SMALL_WRITES,
         LARGE_WRITES,
         CONCURRENT_WRITES,
-        FINALIZE,
+        UPGRADE,
         TRIMS,
         FRAGMENT,
         DROP,
@@ -96,7 +96,7 @@ final class ModelEpisode {
         random = steps;
         device = new ModelledDevice(disk.device(), anyKernel());
         if (steps.nextInt(2) == 0) {
-            take(Step.FINALIZE);
+            take(Step.UPGRADE);
         }
         try {
             for (int i = 0; i < STEPS; i++) {
@@ -123,7 +123,7 @@ final class ModelEpisode {
             case SMALL_WRITES -> smallWrites(1 + random.nextInt(800));
             case LARGE_WRITES -> largeWrites(anyGroup(), 1 + random.nextInt(chunks), isCached());
             case CONCURRENT_WRITES -> concurrentWrites();
-            case FINALIZE -> device.finalizeUpgrade();
+            case UPGRADE -> device.allowUpgrade();
             case TRIMS -> trims();
             case FRAGMENT -> fragment();
             case DROP -> drop();

@@ -3,14 +3,12 @@ package io.ashlar.chunkstore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.chunkstore.DeviceModel.Place;
-import io.ashlar.chunkstore.service.RocksChunkDevice;
+import io.ashlar.chunkstore.rocks.FormerDevice;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.PgId;
-import io.ashlar.common.RandomSource;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.data.Crc32c;
 import io.ashlar.common.data.Payload;
-import io.ashlar.common.version.FormatVersion;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,7 +49,7 @@ final class ModelledDevice implements AutoCloseable {
     private final List<DeviceModel> history = new ArrayList<>(List.of(DeviceModel.EMPTY));
 
     private TestDevice device;
-    private volatile FormatVersion active = FormatVersion.OLDEST;
+    private volatile boolean mayUpgrade;
     private long sequence;
     private boolean isDamaged;
 
@@ -63,7 +61,7 @@ final class ModelledDevice implements AutoCloseable {
                         .withMemory(1 << 20, 1 << 20)
                         .withQueue(QueuePolicy.NONE)
                         .withTickNanos(TICK_NANOS);
-        RocksChunkDevice.format(config, RandomSource.system());
+        FormerDevice.formatVersion4(config);
         open(kernel);
     }
 
@@ -74,12 +72,12 @@ final class ModelledDevice implements AutoCloseable {
     void open(Kernel kernel) {
         device =
                 kernel.call(() ->
-                        new TestDevice(config, pool -> pool == COMPRESSED_POOL, () -> active));
+                        new TestDevice(config, pool -> pool == COMPRESSED_POOL, () -> mayUpgrade));
     }
 
-    /** Allows the newest device version, as {@code upgrade finalize} does. */
-    void finalizeUpgrade() {
-        active = FormatVersion.NEWEST;
+    /** Allows the newest device version. */
+    void allowUpgrade() {
+        mayUpgrade = true;
     }
 
     @Override

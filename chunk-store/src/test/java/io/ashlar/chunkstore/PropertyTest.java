@@ -114,13 +114,6 @@ class PropertyTest {
                     new StoreOp.TrimLog(pg, Math.max(0, group.sequence - random.nextInt(10)));
             case 13 -> {
                 List<LogEntry> entries = new ArrayList<>();
-                if (random.nextInt(2) == 0) {
-                    long below = Math.max(1, group.sequence - random.nextInt(5));
-                    for (long s = Math.max(1, below - random.nextInt(5)); s < below; s++) {
-                        entries.add(new LogEntry(0, s, LogEntry.Kind.WRITE, range)); // epochs rise
-                    }
-                    yield new StoreOp.ReplaceLog(pg, entries, below);
-                }
                 group.sequence = Math.max(0, group.sequence - random.nextInt(5));
                 for (int i = random.nextInt(5); i > 0; i--) {
                     long sequence = ++group.sequence;
@@ -183,8 +176,8 @@ class PropertyTest {
                 group.committed = sequence;
                 group.isKnown = true;
             }
-            case StoreOp.ReplaceLog(_, var entries, long below) -> {
-                group.log.headMap(below, false).clear();
+            case StoreOp.ReplaceLog(_, var entries) -> {
+                group.log.clear();
                 entries.forEach(entry -> group.log.put(entry.sequence(), entry));
             }
             case StoreOp.TrimLog(_, long through) -> group.log.headMap(through, true).clear();

@@ -1,5 +1,6 @@
 package io.ashlar.chunkstore;
 
+import io.ashlar.chunkstore.rocks.RocksDevice;
 import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
@@ -11,15 +12,14 @@ import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.time.BootTimeClock;
-import io.ashlar.common.version.FormatVersion;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
-import java.util.function.Supplier;
 
 /** A device with calls that wait, and the values that the tests use. */
 public final class TestDevice implements AutoCloseable {
@@ -40,11 +40,11 @@ public final class TestDevice implements AutoCloseable {
     }
 
     TestDevice(DeviceConfig config, IntPredicate compressedPools) {
-        this(config, compressedPools, () -> FormatVersion.NEWEST);
+        device = RocksChunkDevice.open(config, compressedPools);
     }
 
-    TestDevice(DeviceConfig config, IntPredicate compressedPools, Supplier<FormatVersion> active) {
-        device = RocksChunkDevice.open(config, compressedPools, active);
+    TestDevice(DeviceConfig config, IntPredicate compressedPools, BooleanSupplier mayUpgrade) {
+        device = RocksDevice.open(config, compressedPools, mayUpgrade);
     }
 
     public static ChunkId chunk(long index) {

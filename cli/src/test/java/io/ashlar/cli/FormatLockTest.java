@@ -84,8 +84,9 @@ class FormatLockTest {
                         assertThat(third).as("the commands of version 3" + HELP).contains(line);
                     } else if (Command.Version2.class.isAssignableFrom(record)) {
                         assertThat(second).as("the commands of version 2" + HELP).contains(line);
-                    } else if ((isCommand || PeerMessage.class.isAssignableFrom(record))
-                            && !baseline.contains(line)) {
+                    } else if (isCommand
+                            ? !baseline.contains(line)
+                            : PeerMessage.class.isAssignableFrom(record) && sixth.contains(line)) {
                         Class<?> general = isCommand ? Command.class : PeerMessage.class;
                         assertThat(record.getMethods())
                                 .as("the methods of " + line + HELP)

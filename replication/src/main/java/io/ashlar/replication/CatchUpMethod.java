@@ -11,9 +11,7 @@ public enum CatchUpMethod {
     /** Comparison: the primary's change record does not reach back to the learner's log. */
     NO_RECORD,
     /** Comparison: the learner's log is of another history, or says nothing about its data. */
-    UNTRUSTED_LOG,
-    /** Comparison: there are no change records before format version 5. */
-    OLD_FORMAT;
+    UNTRUSTED_LOG;
 
     /** Whether it visits all that the group stores. */
     public boolean isFull() {

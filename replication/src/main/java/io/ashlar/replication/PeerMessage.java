@@ -12,12 +12,12 @@ public interface PeerMessage {
     int type();
 
     /**
-     * The wire version that introduced this type. A type's layout never changes. Send a newer
-     * message only if the active {@link FormatVersion} has its wire version; the transport does not
-     * send it to a peer that cannot decode it.
+     * The wire version that a receiver needs for this type. A type's layout never changes. Send a
+     * newer message only if the active {@link FormatVersion} has its wire version; the transport
+     * does not send it to a peer that cannot decode it.
      */
     default int wireVersion() {
-        return FormatVersion.OLDEST.wire();
+        return FormatVersion.PREVIOUS.wire();
     }
 
     /** Its flow; null if it must stay in order with every message of the stream. */

@@ -154,9 +154,9 @@ public sealed interface PgRequest {
             implements OfChunk, Unfenced {}
 
     /**
-     * Lists the blocks that only this snapshot references, which its deletion would free. From
-     * format version 5 on, the volume's newest layer lists all blocks that the volume reads. Zeros
-     * are left out. The reply is a {@link ChunkPage}.
+     * Lists the blocks that only this snapshot references, which its deletion would free. The
+     * volume's newest layer lists all blocks that the volume reads. Zeros are left out. The reply
+     * is a {@link ChunkPage}.
      *
      * @param chunk the first chunk, in the snapshot's newest layer; {@code count} is as in {@link
      *     ListChanges}
@@ -167,10 +167,7 @@ public sealed interface PgRequest {
      * Done if the group has freed every block of the volume that no reader referenced at a log
      * index; otherwise Busy.
      */
-    record ConfirmReclaim(PgId pg, VolumeId volume, long index) implements Unfenced {
-        /** The format version that introduced it. */
-        public static final int FORMAT = 2;
-    }
+    record ConfirmReclaim(PgId pg, VolumeId volume, long index) implements Unfenced {}
 
     /**
      * Atomically writes one logical block if it has the expected contents. The primary locks the

@@ -145,12 +145,10 @@ public record PgRules(Set<Rule> off) {
         /** A learner's missing ranges stay recorded on its disk. */
         KEEP_DIRTY,
         /**
-         * A catch-up by digest comparison also copies the entries that were uncommitted at its
-         * start. The primary may not have stored them yet, and digests are computed from its disk.
+         * A catch-up by comparison also copies the entries that were uncommitted at its start. The
+         * primary may not have stored them yet, and it compares what is on its disk.
          */
         COPY_UNCOMMITTED,
-        /** A learner lists its chunks for a comparison only after its earlier writes are stored. */
-        LIST_STORED,
         /** While a replica is missing, the entries that leave a log enter its change record. */
         RECORD_CHANGES,
         /** A change record has the ranges of trims too. */

@@ -58,7 +58,7 @@ final class CodeChanger {
         }
         SnapshotWorkload.Access access = cluster.access();
         VolumeId volume = random.pick(cluster.volumes());
-        if (access != null && cluster.newest().versions().active() >= 3) {
+        if (access != null) {
             access.snapshots()
                     .change(
                             List.of(volume),

@@ -66,12 +66,13 @@ final class Combination {
         return random.chance(share);
     }
 
+    private int previousFormat() {
+        random.nextInt(5); // the recorded seeds depend on this draw
+        return FormatVersion.PREVIOUS.number();
+    }
+
     private Options addTo(Options drawn) {
-        int firstFormat =
-                has()
-                        ? FormatVersion.OLDEST.number()
-                                + random.nextInt(FormatVersion.KNOWN.size() - 1)
-                        : FormatVersion.NEWEST.number();
+        int firstFormat = has() ? previousFormat() : FormatVersion.NEWEST.number();
         boolean recovers = has();
         Set<FaultKind> kinds = faults(drawn.faults().kinds());
         if (firstFormat < FormatVersion.NEWEST.number()) {

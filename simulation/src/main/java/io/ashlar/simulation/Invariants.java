@@ -101,10 +101,7 @@ final class Invariants implements SimDisk.Observer {
                     cost.onApplied(append);
                 }
                 case StoreOp.ReplaceLog replace -> {
-                    LogEntry last = lastEntries.get(log);
-                    if (last != null && last.sequence() >= replace.below()) {
-                        // the last entry is unchanged
-                    } else if (replace.entries().isEmpty()) {
+                    if (replace.entries().isEmpty()) {
                         lastEntries.remove(log);
                     } else {
                         lastEntries.put(log, replace.entries().getLast());

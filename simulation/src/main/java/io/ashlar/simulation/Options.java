@@ -117,7 +117,7 @@ public record Options(
     /**
      * How a cluster is operated.
      *
-     * @param firstFormat the format version of the nodes' first build
+     * @param firstFormat the format version of the nodes' first build: the previous or the newest
      * @param hasControlLoop whether a control loop runs; otherwise only faults change the targets
      * @param recovers whether the cluster is recovered during the faults
      * @param encodes whether pools get erasure codes, which needs the control loop

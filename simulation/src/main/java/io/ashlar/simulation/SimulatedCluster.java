@@ -433,16 +433,12 @@ public final class SimulatedCluster
 
     /** Changes the weights, under a latency target that cannot be met. */
     private void prioritize() {
-        if (log.newest().versions().active() >= 3) {
+        log.applySurely(new ClusterCommand.SetPoolLatency(log.newest().pools().firstKey(), 500));
+        for (VolumeId volume : volumes) {
+            int weight = 1 + Math.floorMod(log.newest().index() * 397, VolumePriority.WEIGHT_MAX);
             log.applySurely(
-                    new ClusterCommand.SetPoolLatency(log.newest().pools().firstKey(), 500));
-            for (VolumeId volume : volumes) {
-                int weight =
-                        1 + Math.floorMod(log.newest().index() * 397, VolumePriority.WEIGHT_MAX);
-                log.applySurely(
-                        new VolumeCommand.PrioritizeVolume(
-                                volume, new VolumePriority(weight, weight % 2 * 10L)));
-            }
+                    new VolumeCommand.PrioritizeVolume(
+                            volume, new VolumePriority(weight, weight % 2 * 10L)));
         }
     }
 

@@ -5,7 +5,6 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
-import io.ashlar.common.version.FormatVersion;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.simulation.space.SmallDisks;
 import io.ashlar.simulation.space.SpaceInvariant;
@@ -17,10 +16,7 @@ record SpaceView(SimulatedCluster cluster) implements SpaceInvariant.Cluster {
     /** Call it before the nodes are created. */
     static SmallDisks smallDisks(SimulatedCluster cluster) {
         Options options = cluster.options();
-        var invariant =
-                new SpaceInvariant(
-                        new SpaceView(cluster),
-                        options.operation().firstFormat() == FormatVersion.NEWEST.number());
+        var invariant = new SpaceInvariant(new SpaceView(cluster));
         long bytes = options.load().volumes() * Founding.fullBytes(options);
         return new SmallDisks(cluster.world().seed(), bytes / Sizes.BLOCK_BYTES, invariant);
     }

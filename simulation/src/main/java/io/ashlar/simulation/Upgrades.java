@@ -1,7 +1,6 @@
 package io.ashlar.simulation;
 
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.version.FormatVersion;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.replication.PeerMessage;
@@ -9,16 +8,16 @@ import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.world.SimWorld;
 
 /**
- * A rolling upgrade. All nodes run the current code, but announce an older build until they are
- * upgraded, so the cluster uses the formats and rules of that version.
+ * A rolling upgrade. All nodes run the current code, but announce the previous release's build
+ * until they are upgraded, so the cluster uses the formats and rules of that version.
  */
 record Upgrades(SimulatedCluster cluster) {
     private static final long FINALIZE_NANOS = 500 * SimWorld.MILLI;
 
-    /** Finalizes each version some time after all nodes have registered with it. */
+    /** Finalizes the upgrade some time after all nodes have registered with the current build. */
     void finalizeWhenPossible() {
         ControlState state = cluster.newest();
-        if (state.versions().active() == FormatVersion.NEWEST.number()) {
+        if (state.versions().isFormat6()) {
             return;
         }
         if (state.versions().canFinalize(state.nodes().keySet())) {

@@ -12,11 +12,6 @@ import io.ashlar.simulation.world.SimNetwork;
 public final class CalmOptions {
     private CalmOptions() {}
 
-    /** Likewise, before a rolling upgrade from format version 3. */
-    public static Options atFormat3(long seed, Options.Cluster shape) {
-        return of(seed, shape).with(new Options.Operation(3, false, false, false, false, false));
-    }
-
     public static Options of(long seed, Options.Cluster shape) {
         return Options.random(seed)
                 .on(shape)

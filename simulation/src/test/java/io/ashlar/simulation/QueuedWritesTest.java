@@ -16,7 +16,6 @@ import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationSettings;
-import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.ArrayList;
@@ -25,8 +24,6 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A learner's disk is far behind with its writes, and hosts then discard those chunks. It must not
@@ -57,30 +54,12 @@ final class QueuedWritesTest {
     private static final long SHORT = 20 * SimWorld.SECOND;
     private static final long LONG = 120 * SimWorld.SECOND;
 
-    @ParameterizedTest
-    @ValueSource(ints = {4, 5})
-    void theLearnerEndsWithoutTheDiscardedChunks(int format) {
-        assertThat(SEEDS).noneMatch(seed -> keepsDiscardedChunks(seed, format, PgRules.ALL));
-    }
-
-    /** From version 5 on, the learner also refuses to start on the delayed request. */
     @Test
-    void withoutTheRuleItKeepsThem() {
-        PgRules mutant = PgRules.without(PgRules.Rule.LIST_STORED);
-        assertThat(SEEDS).anyMatch(seed -> replicasDiffer(seed, mutant));
+    void theLearnerEndsWithoutTheDiscardedChunks() {
+        assertThat(SEEDS).noneMatch(QueuedWritesTest::keepsDiscardedChunks);
     }
 
-    /** A scrub may find the discarded chunks before the run ends. */
-    private static boolean replicasDiffer(long seed, PgRules rules) {
-        try {
-            return keepsDiscardedChunks(seed, 4, rules);
-        } catch (Violation found) {
-            assertThat(found).hasMessageStartingWith("R4: a scrub saw intact copies that differ");
-            return true;
-        }
-    }
-
-    private static boolean keepsDiscardedChunks(long seed, int format, PgRules rules) {
+    private static boolean keepsDiscardedChunks(long seed) {
         ReplicationSettings shipped = ReplicationSettings.DEFAULT;
         var settings =
                 shipped.withLimits(LOG_ENTRIES, shipped.copyBytes(), shipped.copyBytesInFlight());
@@ -88,10 +67,7 @@ final class QueuedWritesTest {
                 CalmOptions.of(seed, new Options.Cluster(3, 1, 3, 1, 1)).with(SLOW_WRITES);
         SimulatedCluster cluster =
                 new SimulatedCluster(
-                        seed,
-                        options.with(options.operation().withFirstFormat(format)),
-                        new ReplicationProgram(rules, settings),
-                        false);
+                        seed, options, new ReplicationProgram(PgRules.ALL, settings), false);
         cluster.world().runFor(SimWorld.SECOND);
         var create =
                 new VolumeCommand.CreateVolume(

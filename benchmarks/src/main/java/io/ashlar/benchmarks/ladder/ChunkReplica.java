@@ -16,7 +16,6 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
-import io.ashlar.common.version.FormatVersion;
 import io.netty.buffer.ByteBuf;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -31,7 +30,7 @@ final class ChunkReplica implements Replica {
 
     ChunkReplica(Path directory, Shard loop) {
         DeviceConfig config = Devices.config(directory);
-        this.device = Devices.create(config, FormatVersion.NEWEST);
+        this.device = Devices.create(config);
         this.loop = loop;
     }
 

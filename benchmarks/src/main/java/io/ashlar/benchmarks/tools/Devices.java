@@ -8,7 +8,6 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.files.FileTree;
 import io.ashlar.common.time.BootTimeClock;
-import io.ashlar.common.version.FormatVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,11 +32,6 @@ public final class Devices {
     public static ChunkDevice create(DeviceConfig config) {
         RocksChunkDevice.format(config, RandomSource.system());
         return RocksChunkDevice.open(config, _ -> false);
-    }
-
-    public static ChunkDevice create(DeviceConfig config, FormatVersion active) {
-        RocksChunkDevice.format(config, RandomSource.system());
-        return RocksChunkDevice.open(config, _ -> false, () -> active);
     }
 
     public static void delete(Path path) throws IOException {

@@ -116,7 +116,7 @@ final class MemoryCluster implements AutoCloseable {
                         .withNativeDirectory(directory.resolve("native"))
                         .withReserveBytes(DeviceConfig.RESERVE_BYTES_MIN);
         DeviceId device = RocksChunkDevice.format(config, RandomSource.seeded(node.value()));
-        devices.add(RocksChunkDevice.open(config, _ -> false, () -> FormatVersion.NEWEST));
+        devices.add(RocksChunkDevice.open(config, _ -> false));
         String address = "127.0.0." + node.value() + ":1";
         var record =
                 new NodeRecord(

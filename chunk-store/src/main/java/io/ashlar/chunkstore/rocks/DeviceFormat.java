@@ -4,30 +4,38 @@ import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.NoSpace;
 import io.ashlar.chunkstore.journal.DiskFile;
 import io.ashlar.chunkstore.journal.PayloadStore;
+import io.ashlar.chunkstore.rocks.db.Failure;
+import io.ashlar.chunkstore.rocks.db.RocksStore;
+import io.ashlar.chunkstore.rocks.index.PackedBlocks;
+import io.ashlar.chunkstore.rocks.io.DeviceQueue;
 import io.ashlar.chunkstore.rocks.io.WriteThread;
+import io.ashlar.chunkstore.rocks.legacy.LayoutMigration;
 import io.ashlar.chunkstore.rocks.legacy.WalCheck;
+import io.ashlar.chunkstore.rocks.space.SpaceGauge;
+import io.ashlar.chunkstore.rocks.space.SpaceReclaimer;
 import io.ashlar.common.DeviceId;
-import io.ashlar.common.version.FormatVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises an open device's format version: to 4 when its blocks are migrated, and from there to 5
- * once the cluster's active version allows it. The identity file is durable before anything of
- * version 5 is written, so an older build refuses the device instead of misreading it.
+ * Upgrades a device of an older format version, and is the only user of the package {@code legacy}.
+ * The version rises to 4 when the blocks are migrated, and to 5 at the next commit. The identity
+ * file is durable before anything of version 5 is written.
  */
 final class DeviceFormat implements WriteThread.Format {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceFormat.class);
 
     private final DeviceConfig config;
-    private final Supplier<FormatVersion> active;
+    private final BooleanSupplier mayUpgrade;
     private final PayloadStore payloads;
     private volatile DeviceIdentity identity;
+    private volatile @Nullable LayoutMigration migration;
 
     // ---- owned by the write thread
     private boolean isComplete;
@@ -36,11 +44,11 @@ final class DeviceFormat implements WriteThread.Format {
     DeviceFormat(
             DeviceConfig config,
             DeviceIdentity identity,
-            Supplier<FormatVersion> active,
+            BooleanSupplier mayUpgrade,
             PayloadStore payloads) {
         this.config = config;
         this.identity = identity;
-        this.active = active;
+        this.mayUpgrade = mayUpgrade;
         this.payloads = payloads;
         this.nextAttemptNanos = config.clock().nanos();
     }
@@ -65,9 +73,42 @@ final class DeviceFormat implements WriteThread.Format {
         return next;
     }
 
-    /** Called once, by the thread that has migrated the last block. */
-    void onMigrated() throws IOException {
-        store(identity.withoutFormerBlocks());
+    /** Starts to migrate the blocks of the old layout, if there may be any. */
+    void startMigration(
+            RocksStore store,
+            PackedBlocks packed,
+            SpaceGauge gauge,
+            SpaceReclaimer reclaimer,
+            DeviceQueue queue,
+            Failure failure)
+            throws RocksDBException {
+        if (identity.mayHaveFormerBlocks()) {
+            migration =
+                    new LayoutMigration(
+                            "move-" + config.directory().getFileName(),
+                            store,
+                            packed,
+                            gauge,
+                            reclaimer,
+                            queue,
+                            config.clock(),
+                            failure,
+                            () -> store(identity.withoutFormerBlocks()));
+        }
+    }
+
+    /** Estimates the bytes that are left to migrate. */
+    long formerBytes() {
+        LayoutMigration started = migration;
+        return started == null ? 0 : started.bytesLeft();
+    }
+
+    /** Must be called before the write thread stops. */
+    void stopMigration() {
+        LayoutMigration started = migration;
+        if (started != null) {
+            started.close();
+        }
     }
 
     @Override
@@ -80,8 +121,7 @@ final class DeviceFormat implements WriteThread.Format {
 
     private boolean mayRaise() {
         return identity.hasJournaledLogs()
-                || (!identity.mayHaveFormerBlocks()
-                        && active.get().device() >= DeviceIdentity.JOURNALED_LOGS_VERSION);
+                || (!identity.mayHaveFormerBlocks() && mayUpgrade.getAsBoolean());
     }
 
     /** On a full file system the device works as before, and tries again after a tick. */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * a directory without it holds no device.
  *
  * <pre>
- * ashlar-device 4
+ * ashlar-device 5
  * cluster 6f0e...
  * device 91c4...
  * node 3
@@ -39,13 +39,11 @@ import org.jspecify.annotations.Nullable;
 public record DeviceIdentity(UUID cluster, DeviceId device, NodeId node, int version) {
     static final String FILE = DataDirectory.IDENTITY_FILE;
 
-    /**
-     * The version that every supported build reads. A later one may be written only once it is
-     * active.
-     */
-    static final int FORMAT_VERSION = FormatVersion.OLDEST.device();
+    /** That of a new device. {@link DeviceFormat} upgrades older ones. */
+    static final int FORMAT_VERSION = FormatVersion.PREVIOUS.device();
 
-    static final int JOURNALED_LOGS_VERSION = 5;
+    private static final int JOURNALED_LOGS_VERSION = 5;
+    private static final int MIGRATED_VERSION = 4;
 
     private static final int BLOCKS_FILE_VERSION = 3;
     private static final int FILE_BYTES_MAX = 1024;
@@ -143,7 +141,7 @@ public record DeviceIdentity(UUID cluster, DeviceId device, NodeId node, int ver
 
     /** Whether blocks in the old layout may remain. */
     boolean mayHaveFormerBlocks() {
-        return version < FORMAT_VERSION;
+        return version < MIGRATED_VERSION;
     }
 
     boolean hasJournaledLogs() {
@@ -159,7 +157,7 @@ public record DeviceIdentity(UUID cluster, DeviceId device, NodeId node, int ver
     }
 
     DeviceIdentity withoutFormerBlocks() {
-        return new DeviceIdentity(cluster, device, node, FORMAT_VERSION);
+        return new DeviceIdentity(cluster, device, node, MIGRATED_VERSION);
     }
 
     /**

@@ -50,7 +50,6 @@ import io.ashlar.chunkstore.rocks.io.ReadThreads;
 import io.ashlar.chunkstore.rocks.io.SyncThread;
 import io.ashlar.chunkstore.rocks.io.WriteAdmission;
 import io.ashlar.chunkstore.rocks.io.WriteThread;
-import io.ashlar.chunkstore.rocks.legacy.LayoutMigration;
 import io.ashlar.chunkstore.rocks.space.ReserveFile;
 import io.ashlar.chunkstore.rocks.space.SpaceGauge;
 import io.ashlar.chunkstore.rocks.space.SpaceKeeper;
@@ -67,7 +66,6 @@ import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.common.files.DurableFile;
-import io.ashlar.common.version.FormatVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -89,9 +87,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
@@ -140,7 +138,7 @@ public final class RocksDevice implements ChunkDevice {
     private final Checkpoints checkpoints;
     private final SyncThread syncThread;
     private final Thread writeThread;
-    private final @Nullable LayoutMigration former;
+    private final DeviceFormat format;
     private final ReadThreads readThreads;
     private final AtomicBoolean isRefreshing = new AtomicBoolean();
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -148,7 +146,7 @@ public final class RocksDevice implements ChunkDevice {
     private RocksDevice(
             DeviceConfig config,
             IntPredicate compressedPools,
-            Supplier<FormatVersion> active,
+            BooleanSupplier mayUpgrade,
             DeviceIdentity identity,
             ReserveFile reserve,
             RocksStore store,
@@ -159,7 +157,7 @@ public final class RocksDevice implements ChunkDevice {
         this.indexDirectory = IndexLink.target(directory);
         this.id = identity.device();
         this.store = store;
-        this.sizes = new PoolSizes(active);
+        this.sizes = new PoolSizes();
         this.failure = new Failure("device " + id + " in " + directory);
         FlushStamp stamp = FlushStamp.verify(directory, store);
         this.gauge = new SpaceGauge(config, () -> usage(file, reserve));
@@ -218,11 +216,10 @@ public final class RocksDevice implements ChunkDevice {
                         payloads,
                         queue.writeProgress(),
                         failure);
-        DeviceFormat format = new DeviceFormat(config, identity, active, payloads);
+        this.format = new DeviceFormat(config, identity, mayUpgrade, payloads);
         var admission = new WriteAdmission(payloads, gauge, checkpoints, compressedPools, refused);
-        this.writeThread =
-                startWriter(index, packed, gate, layerBitmaps, format, admission, isReadsFirst);
-        this.former = identity.mayHaveFormerBlocks() ? migration(config, packed, format) : null;
+        this.writeThread = startWriter(index, packed, gate, layerBitmaps, admission, isReadsFirst);
+        format.startMigration(store, packed, gauge, reclaimer, queue, failure);
     }
 
     /** Replays the journal into the index and the logs. */
@@ -301,7 +298,6 @@ public final class RocksDevice implements ChunkDevice {
             PackedBlocks packed,
             IndexGate gate,
             LayerBitmaps layerBitmaps,
-            DeviceFormat format,
             WriteAdmission admission,
             boolean isReadsFirst) {
         ChunkWriter chunkWriter =
@@ -318,20 +314,6 @@ public final class RocksDevice implements ChunkDevice {
                         failure,
                         !isReadsFirst);
         return Thread.ofPlatform().name("write-" + directory.getFileName()).start(writer);
-    }
-
-    private LayoutMigration migration(DeviceConfig config, PackedBlocks packed, DeviceFormat format)
-            throws RocksDBException {
-        return new LayoutMigration(
-                "move-" + directory.getFileName(),
-                store,
-                packed,
-                gauge,
-                reclaimer,
-                queue,
-                config.clock(),
-                failure,
-                format::onMigrated);
     }
 
     private static byte[] readMarkerPage(Path directory) throws IOException {
@@ -397,16 +379,21 @@ public final class RocksDevice implements ChunkDevice {
         }
     }
 
-    /** See {@link io.ashlar.chunkstore.service.RocksChunkDevice#open}. */
+    /**
+     * See {@link io.ashlar.chunkstore.service.RocksChunkDevice#open}.
+     *
+     * @param mayUpgrade false only in tests, to write as a device does whose upgrade is not
+     *     complete
+     */
     public static RocksDevice open(
-            DeviceConfig config, IntPredicate compressedPools, Supplier<FormatVersion> active) {
+            DeviceConfig config, IntPredicate compressedPools, BooleanSupplier mayUpgrade) {
         Path directory = config.directory();
         DeviceIdentity identity = DeviceDirectory.check(config);
         try {
             if (!identity.hasBlocksFile()) {
                 identity = DeviceFormat.addBlocksFile(config, identity);
             }
-            return openUsingReserve(config, compressedPools, active, identity);
+            return openUsingReserve(config, compressedPools, mayUpgrade, identity);
         } catch (RocksDBException e) {
             throw RocksStore.explained(directory, e);
         } catch (WireFormatException | NoSuchFileException e) {
@@ -437,14 +424,14 @@ public final class RocksDevice implements ChunkDevice {
     private static RocksDevice openUsingReserve(
             DeviceConfig config,
             IntPredicate compressedPools,
-            Supplier<FormatVersion> active,
+            BooleanSupplier mayUpgrade,
             DeviceIdentity identity)
             throws RocksDBException, IOException {
         ReserveFile reserve = new ReserveFile(config);
         boolean isLastAttempt = false;
         while (true) {
             try {
-                return openStore(config, compressedPools, active, identity, reserve);
+                return openStore(config, compressedPools, mayUpgrade, identity, reserve);
             } catch (RocksDBException | IOException e) {
                 if (isLastAttempt || !NoSpace.isCauseOf(e)) {
                     throw e;
@@ -476,7 +463,7 @@ public final class RocksDevice implements ChunkDevice {
     private static RocksDevice openStore(
             DeviceConfig config,
             IntPredicate compressedPools,
-            Supplier<FormatVersion> active,
+            BooleanSupplier mayUpgrade,
             DeviceIdentity identity,
             ReserveFile reserve)
             throws RocksDBException, IOException {
@@ -488,7 +475,7 @@ public final class RocksDevice implements ChunkDevice {
             DeviceFiles files = DeviceFiles.open(directory, DeviceIdentity.tag(identity.device()));
             try {
                 return new RocksDevice(
-                        config, compressedPools, active, identity, reserve, store, files);
+                        config, compressedPools, mayUpgrade, identity, reserve, store, files);
             } catch (RocksDBException | IOException | RuntimeException | Error e) {
                 files.close();
                 throw e;
@@ -838,7 +825,7 @@ public final class RocksDevice implements ChunkDevice {
 
     @Override
     public long formerBytes() {
-        return former == null ? 0 : former.bytesLeft();
+        return format.formerBytes();
     }
 
     @Override
@@ -852,9 +839,7 @@ public final class RocksDevice implements ChunkDevice {
         Check.argument(
                 caller != writeThread && !syncThread.is(caller) && !readThreads.isOneOfThem(caller),
                 "a device cannot be closed by a callback on its own thread");
-        if (former != null) {
-            former.close();
-        }
+        format.stopMigration();
         queue.closeWrites();
         Threads.joinUninterruptibly(writeThread);
         readThreads.close();

@@ -9,12 +9,10 @@ import io.ashlar.chunkstore.rocks.IndexMove;
 import io.ashlar.chunkstore.rocks.RocksDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.RandomSource;
-import io.ashlar.common.version.FormatVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.IntPredicate;
-import java.util.function.Supplier;
 
 /**
  * Devices on RocksDB, one instance per data disk (ADR 23). A directory is formatted once and then
@@ -55,22 +53,15 @@ public final class RocksChunkDevice {
 
     /**
      * Opens a formatted directory. Blocking, and slow after a crash, since the journal is replayed.
+     * A device of an older format version is upgraded.
      *
      * @param compressedPools whether new writes to the pool with a given id are compressed (ADR
      *     21); called for each write, on a device thread. Stored blocks are readable either way
-     * @param active the cluster's active format version, which bounds the device's; called for each
-     *     commit, on a device thread
      * @throws DeviceException if the directory has no device of this cluster and node, or it is in
      *     use, corrupt, not writable or of an unknown version; it is then unchanged
      */
-    public static ChunkDevice open(
-            DeviceConfig config, IntPredicate compressedPools, Supplier<FormatVersion> active) {
-        return RocksDevice.open(config, compressedPools, active);
-    }
-
-    /** Opens a directory without raising its format version beyond the oldest supported one. */
     public static ChunkDevice open(DeviceConfig config, IntPredicate compressedPools) {
-        return open(config, compressedPools, () -> FormatVersion.OLDEST);
+        return RocksDevice.open(config, compressedPools, () -> true);
     }
 
     /**

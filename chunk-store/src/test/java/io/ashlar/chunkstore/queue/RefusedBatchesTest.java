@@ -42,7 +42,8 @@ class RefusedBatchesTest {
     void anEmptiedLogHasNoGap() {
         refused.onRefused(List.of(ENTRY));
 
-        refused.onAccepted(List.of(new StoreOp.ReplaceLog(PG, List.of(), 1)));
+        refused.onAccepted(
+                List.of(new StoreOp.ReplaceLog(PG, List.of(((StoreOp.Append) ENTRY).entry()))));
         assertThat(refused.blocks(List.of(ENTRY))).isTrue();
 
         refused.onAccepted(List.of(new StoreOp.ReplaceLog(PG, List.of())));

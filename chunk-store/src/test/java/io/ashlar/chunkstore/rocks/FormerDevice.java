@@ -10,9 +10,11 @@ import io.ashlar.chunkstore.rocks.index.GroupRecords;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.PgId;
+import io.ashlar.common.RandomSource;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.data.Crc32c;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -153,5 +155,15 @@ public final class FormerDevice implements AutoCloseable {
                 .putLong(tag)
                 .putLong(cachedFrom)
                 .array();
+    }
+
+    /** Formats an empty device of version 4. */
+    public static void formatVersion4(DeviceConfig config) {
+        DeviceDirectory.format(config, RandomSource.system());
+        try {
+            DeviceDirectory.check(config).withoutFormerBlocks().write(config.directory());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

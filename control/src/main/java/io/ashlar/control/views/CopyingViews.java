@@ -78,7 +78,6 @@ public final class CopyingViews {
             case NO_RECORD -> comparison("no change record reaches back to when it left");
             case UNTRUSTED_LOG ->
                     comparison("the replica's log does not match the group's history");
-            case OLD_FORMAT -> comparison("change records need 'ashlar upgrade finalize'");
         };
     }
 

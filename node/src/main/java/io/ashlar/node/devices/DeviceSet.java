@@ -244,8 +244,7 @@ public final class DeviceSet implements AutoCloseable {
 
     private ChunkDevice openDevice(Path path) {
         placeIndex(path);
-        return RocksChunkDevice.open(
-                config(path), pool -> compressedPools.contains(pool), directory::format);
+        return RocksChunkDevice.open(config(path), pool -> compressedPools.contains(pool));
     }
 
     private void placeIndex(Path path) {

@@ -81,7 +81,7 @@ final class RecoveredGroupsTest {
             write(
                     device,
                     new StoreOp.PutState(
-                            OneNode.GROUP, LearnState.encode(new LearnState(0, true, List.of()))));
+                            OneNode.GROUP, LearnState.encode(LearnState.INCOMPLETE)));
 
             StoredReplicas stored = new StoredReplicas(device);
             var survey =

@@ -25,8 +25,8 @@ import java.util.Optional;
  * extent    layer(8) first(2) count(2) position(2)
  * </pre>
  *
- * From format version 4 on, a missing fragment has the nil UUID as its device, and each fragment is
- * stored with a map of its own stripe.
+ * A missing fragment has the nil UUID as its device. Each fragment is stored with a map of its own
+ * stripe, unless it was written before format version 4.
  */
 public final class StripeMapCodec {
     /** "ASM1". */

@@ -84,9 +84,6 @@ public final class DataLinks {
 
     private long fullSizeDueNanos;
 
-    /** Whether a peer's report has shown that probes are in use, which a lagging view may not. */
-    private boolean hasReceivedReport;
-
     private volatile Decision decision = Decision.INTACT;
 
     DataLinks(
@@ -172,8 +169,7 @@ public final class DataLinks {
 
     /** No I/O passes a witness. */
     private boolean takesPart(ControlState state, NodeId node) {
-        return (state.versions().active() >= SilentData.FORMAT || hasReceivedReport)
-                && state.nodes().containsKey(node)
+        return state.nodes().containsKey(node)
                 && !state.isWitness(node)
                 && rules.has(Rule.PROBE_DATA);
     }
@@ -205,7 +201,6 @@ public final class DataLinks {
     }
 
     public synchronized void onReport(NodeId from, SilentData report) {
-        hasReceivedReport = true;
         Peer peer = peers.get(from);
         if (peer != null) {
             boolean isNews = !report.nodes().equals(peer.reported);

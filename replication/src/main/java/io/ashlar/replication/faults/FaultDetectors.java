@@ -307,14 +307,12 @@ public final class FaultDetectors implements FaultView {
 
     /**
      * A process that has ended is not waited for, nor one with a chronic fault, nor any if the
-     * operator wants fast failovers. Before format version 4, an isolated primary cannot be
-     * demoted.
+     * operator wants fast failovers.
      */
     private boolean hasFailed(ProcessId process) {
         ControlState state = metadata.state();
         return nodes.staysSilent(process.node())
                 || chronic.affects(process.node())
-                || (state.versions().active() < 4 && nodes.staysIsolated(process.node()))
                 || !state.isRegistered(process)
                 || leases.isLeaving(process)
                 || (transport.refusesConnections(process.node()) && !links.isAlive(process.node()))

@@ -82,12 +82,10 @@ final class HangMonitor {
         if (!own.equals(former) || (!own.isEmpty() && ageNanos(self, now) >= REPEAT_NANOS)) {
             log(former, own);
             onReport(self, own);
-            if (state.versions().active() >= HangReport.FORMAT_VERSION) {
-                state.servers().stream()
-                        .map(NodeRecord::id)
-                        .filter(node -> !node.equals(self))
-                        .forEach(node -> transport.send(Lane.LIVENESS, node, own));
-            }
+            state.servers().stream()
+                    .map(NodeRecord::id)
+                    .filter(node -> !node.equals(self))
+                    .forEach(node -> transport.send(Lane.LIVENESS, node, own));
         }
         reports.keySet().removeIf(node -> ageNanos(node, now) > REPORT_AGE_NANOS_MAX);
     }

@@ -160,7 +160,7 @@ public final class LatencyMonitor implements MessageFamily {
         }
         ControlState state = metadata.state();
         // A witness may be far away, and no I/O waits for it.
-        if (state.versions().active() >= LatencyMessage.FORMAT && !state.isWitness(self.node())) {
+        if (!state.isWitness(self.node())) {
             long now = clock.nanos();
             updatePeers(state);
             if (now - reportedNanos >= REPORT_NANOS - SAMPLE_NANOS / 2) {

@@ -21,7 +21,6 @@ import io.ashlar.replication.wire.FragmentList;
 import io.ashlar.replication.wire.FragmentMessage;
 import io.ashlar.replication.wire.FragmentMessage.Reply;
 import io.ashlar.replication.wire.FragmentMessage.Status;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -60,10 +59,6 @@ public final class FragmentStore {
         replies = new ReplyBudget(transport, transport.budgetBytes() / 2);
     }
 
-    public void put(ProcessId from, FragmentMessage.Put put) {
-        store(from, new FragmentMessage.Store(Blocks.zeros(0), false, put));
-    }
-
     public void store(ProcessId from, FragmentMessage.Store store) {
         FragmentMessage.Put put = store.put();
         ChunkDevice device = working(put.device(), put.home());
@@ -74,22 +69,18 @@ public final class FragmentStore {
                 || !(store.isReplacement() || rules.hasHeadroom(device.space()))
                 || blocks.count() == 0
                 || blocks.firstMismatch() >= 0
+                || description.count() == 0
                 || description.count() > Fragment.DESCRIPTION_BLOCKS_MAX
                 || description.firstMismatch() >= 0) {
             reply(from, put.id(), Status.UNAVAILABLE, 0);
             return;
         }
         var range = new BlockRange(put.fragment(), 0, blocks.count());
+        var described = new BlockRange(put.fragment(), Fragment.BLOCKS_MAX, description.count());
         List<StoreOp> ops =
-                new ArrayList<>(List.of(new StoreOp.Copy(put.home(), range, blocks.verified())));
-        if (description.count() > 0) {
-            ops.add(
-                    new StoreOp.Copy(
-                            put.home(),
-                            new BlockRange(
-                                    put.fragment(), Fragment.BLOCKS_MAX, description.count()),
-                            description.verified()));
-        }
+                List.of(
+                        new StoreOp.Copy(put.home(), range, blocks.verified()),
+                        new StoreOp.Copy(put.home(), described, description.verified()));
         device.write(
                 ops,
                 DIRECT,

@@ -93,10 +93,10 @@ public final class Seals {
         return node != null && node.process().equals(self) ? node : null;
     }
 
-    /** This node's working devices that are holders of a pool; none before format version 4. */
+    /** This node's working devices that are holders of a pool. */
     private List<SplitDevice> holders(ControlState view, Pool pool) {
         NodeRecord node = registered(view);
-        return node == null || view.versions().active() < 4 || !pool.coding().isActive()
+        return node == null || !pool.coding().isActive()
                 ? List.of()
                 : node.devices().stream()
                         .filter(pool.coding().holders()::containsKey)

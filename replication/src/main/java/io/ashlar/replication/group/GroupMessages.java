@@ -85,11 +85,6 @@ final class GroupMessages {
                     group.onMessage(from, request);
                 }
             }
-            case GroupMessage.LearnStart start -> {
-                if (mayStartLearning(from, start)) {
-                    learning.onStart(from, start);
-                }
-            }
             case CatchUpMessage other -> onCatchUpMessage(from, other);
             case GroupMessage.Copy copy -> {
                 if (group.acceptsEpoch(copy.epoch(), copy.primaryEpoch())) {
@@ -115,10 +110,6 @@ final class GroupMessages {
                     withPrimary(active -> active.onPrepareAck(from, ack));
             case GroupMessage.ReconcileReply reply ->
                     withPrimary(active -> active.onReconcileReply(from, reply));
-            case GroupMessage.Join join ->
-                    withPrimary(active -> active.catchUps().onJoin(from, join));
-            case GroupMessage.Inventory inventory ->
-                    withPrimary(active -> active.catchUps().onInventory(from, inventory));
             case GroupMessage.CopyAck ack ->
                     withPrimary(active -> active.catchUps().onCopyAck(from, ack));
             case GroupMessage.LearnDoneAck ack ->
@@ -141,9 +132,7 @@ final class GroupMessages {
     private void onScrubMessage(ProcessId from, ScrubMessage message) {
         switch (message) {
             case ScrubMessage.ListChunks request -> follower.onListChunks(from, request);
-            case ScrubMessage.Inspect request -> follower.onInspect(from, request, request.range());
-            case ScrubMessage.InspectHashes request ->
-                    follower.onInspect(from, request, request.range());
+            case ScrubMessage.InspectHashes request -> follower.onInspect(from, request);
             case ScrubMessage.Chunks answer ->
                     withPrimary(active -> active.scrub().onChunks(from, answer));
             case ScrubMessage.Inspected answer ->
@@ -167,7 +156,7 @@ final class GroupMessages {
 
     private void onCatchUpMessage(ProcessId from, CatchUpMessage message) {
         if (message instanceof CatchUpMessage.ResumableStart resumable) {
-            GroupMessage.LearnStart start = resumable.start();
+            CatchUpMessage.LearnStart start = resumable.start();
             if (mayStartLearning(from, start)) {
                 learning.onStart(from, resumable);
             } else {
@@ -183,7 +172,7 @@ final class GroupMessages {
         }
     }
 
-    private boolean mayStartLearning(ProcessId from, GroupMessage.LearnStart start) {
+    private boolean mayStartLearning(ProcessId from, CatchUpMessage.LearnStart start) {
         learning.endSuperseded(from, start);
         // During a move, this answers a join from before the last promotion.
         boolean may =

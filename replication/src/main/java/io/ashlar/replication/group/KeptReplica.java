@@ -2,7 +2,6 @@ package io.ashlar.replication.group;
 
 import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.metadata.cluster.PgConfig;
-import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.volumes.Durability;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.PgRules.Rule;
@@ -59,13 +58,12 @@ final class KeptReplica {
 
     /** Whether no term has written to the log since it was loaded, so that it may be outdated. */
     boolean isAsLoaded() {
-        return isActive() && Objects.equals(replica.newest(), loaded);
+        return Objects.equals(replica.newest(), loaded);
     }
 
     /** Whether the view must show a term, with its restart point, before the replica follows it. */
     boolean awaitsView(@Nullable PgConfig config, long primaryEpoch, long committedThere) {
-        return isActive()
-                && committedThere < replica.committed()
+        return committedThere < replica.committed()
                 && (config == null || config.epoch() < primaryEpoch)
                 && rules.has(Rule.KEEP_AWAITS_VIEW);
     }
@@ -76,15 +74,10 @@ final class KeptReplica {
             committedSeen = replica.committed();
             committedSeenNanos = nowNanos;
         } else if (nowNanos - committedSeenNanos >= STORE_COMMIT_NANOS
-                && isActive()
                 && rules.has(Rule.STORE_COMMIT_POINT)) {
             // A retry in every tick would always be in flight, which prevents a join request.
             committedSeenNanos = nowNanos;
             replica.storeCommitPoint();
         }
-    }
-
-    private boolean isActive() {
-        return group.view().versions().active() >= Timeline.FORMAT_VERSION;
     }
 }

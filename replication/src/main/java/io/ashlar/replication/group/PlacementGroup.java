@@ -35,7 +35,6 @@ import io.ashlar.replication.group.secondary.Follower;
 import io.ashlar.replication.group.secondary.LocalReads;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
-import io.ashlar.replication.wire.CatchUpMessage;
 import io.ashlar.replication.wire.GroupMessage;
 import java.util.List;
 import java.util.Objects;
@@ -87,7 +86,7 @@ public final class PlacementGroup {
     private long epoch;
 
     /** As in the view, which the replica needs before the context exists. */
-    private int formatVersion;
+    private boolean isFormat6;
 
     private @Nullable Primary primary;
     private final Proposals proposals;
@@ -131,7 +130,7 @@ public final class PlacementGroup {
         this.environment = environment;
         this.shard = shard;
         this.device = new ReplicaDevice(holder, shard);
-        this.formatVersion = view.versions().active();
+        this.isFormat6 = view.versions().isFormat6();
         this.replica =
                 new Replica(
                         id,
@@ -140,9 +139,7 @@ public final class PlacementGroup {
                         environment.settings(),
                         environment.rules(),
                         new Recording(
-                                this::keepsChanges,
-                                () -> formatVersion,
-                                environment.changeBudget()));
+                                this::keepsChanges, () -> isFormat6, environment.changeBudget()));
         this.proposals = new Proposals(id, environment, shard, replica, this::settleProposals);
         this.context =
                 new GroupContext(
@@ -324,8 +321,7 @@ public final class PlacementGroup {
     private boolean keepsChanges() {
         PgConfig current = config;
         Pool pool = context.view().pools().get(id.pool());
-        return context.view().versions().active() >= CatchUpMessage.FORMAT_VERSION
-                && environment.rules().has(Rule.RECORD_CHANGES)
+        return environment.rules().has(Rule.RECORD_CHANGES)
                 && (current == null
                         || pool == null
                         || epoch > current.epoch()
@@ -340,8 +336,8 @@ public final class PlacementGroup {
         markActive();
         ControlState former = context.view();
         context.onView(newer);
-        if (newer.versions().active() != formatVersion) {
-            onFormatVersion(newer.versions().active());
+        if (!isFormat6 && newer.versions().isFormat6()) {
+            onFormat6();
         }
         PgConfig next = newer.placementGroups().get(id);
         if (newer.jobs() != jobsSeen || (hasJob && !Objects.equals(next, config))) {
@@ -374,10 +370,10 @@ public final class PlacementGroup {
     }
 
     /** The answer to an earlier join request could bring a change record from before. */
-    private void onFormatVersion(int active) {
-        formatVersion = active;
+    private void onFormat6() {
+        isFormat6 = true;
         follower.learning().forgetJoins();
-        replica.changes().onFormatVersion();
+        replica.changes().onFormat6();
     }
 
     /**

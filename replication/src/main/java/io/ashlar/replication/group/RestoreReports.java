@@ -67,7 +67,7 @@ final class RestoreReports {
     void onMessage(ProcessId from, GroupMessage message) {
         switch (message) {
             case GroupMessage.ReconcileReply reply -> check(from, reply.lastSequence());
-            case CatchUpMessage.ResumableJoin(GroupMessage.Join join, _) -> {
+            case CatchUpMessage.ResumableJoin(CatchUpMessage.Join join, _) -> {
                 Member member = loadedMembers.get(from.node());
                 // A replica that was deleted, or has begun a catch-up, may lack anything.
                 if (member != null
@@ -110,10 +110,8 @@ final class RestoreReports {
     }
 
     private void report(ProcessId process) {
-        var command = new ClusterCommand.ReportRestore(process);
         ControlState view = environment.metadata().state();
-        if (view.versions().active() < command.formatVersion()
-                || !view.isRegistered(process)
+        if (!view.isRegistered(process)
                 || view.history().restored().contains(process)
                 || !environment.rules().has(Rule.REPORT_RESTORES)
                 || !unanswered.add(process)) {
@@ -126,7 +124,7 @@ final class RestoreReports {
         environment
                 .metadata()
                 .submit(
-                        command,
+                        new ClusterCommand.ReportRestore(process),
                         group.shard(),
                         outcome -> {
                             unanswered.remove(process);

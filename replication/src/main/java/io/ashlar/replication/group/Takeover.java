@@ -106,8 +106,7 @@ final class Takeover {
      * view.
      */
     private boolean canStayMember(ProcessId replaced) {
-        return context.view().versions().active() >= 4
-                && environment.leases().isIsolated(replaced)
+        return environment.leases().isIsolated(replaced)
                 && environment.faults().isResponsive(replaced);
     }
 

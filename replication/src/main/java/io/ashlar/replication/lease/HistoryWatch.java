@@ -30,7 +30,7 @@ public final class HistoryWatch {
         this.isReachable = isReachable;
     }
 
-    /** The end of this node's timeline, to send to its peers. Empty before format version 4. */
+    /** The end of this node's timeline, to send to its peers. Empty while it has no segment. */
     public Optional<LeaseMessage.Position> position() {
         Timeline own = metadata.state().timeline();
         return own.segments().isEmpty()

@@ -50,10 +50,9 @@ public final class LeaseRelease {
     /**
      * Called before each heartbeat.
      *
-     * @param canAnnounce whether the peers understand a release
      * @return whether the leases are released, which is to be sent after the heartbeat
      */
-    public boolean onHeartbeat(boolean isIsolated, boolean canAnnounce, long nowNanos) {
+    public boolean onHeartbeat(boolean isIsolated, long nowNanos) {
         if (!isIsolated) {
             if (heartbeats > 0) {
                 leases.cancelEnd();
@@ -71,9 +70,9 @@ public final class LeaseRelease {
         }
         heartbeats = Math.min(heartbeats + 1, HEARTBEATS_MIN);
         staysIsolated = heartbeats == HEARTBEATS_MIN && nowNanos - sinceNanos >= DELAY_NANOS;
-        if (staysIsolated && canAnnounce && rules.has(PgRules.Rule.RELEASE_ENDS_LEASES)) {
+        if (staysIsolated && rules.has(PgRules.Rule.RELEASE_ENDS_LEASES)) {
             leases.release();
         }
-        return staysIsolated && canAnnounce && rules.has(PgRules.Rule.DEAF_IS_SILENT);
+        return staysIsolated && rules.has(PgRules.Rule.DEAF_IS_SILENT);
     }
 }

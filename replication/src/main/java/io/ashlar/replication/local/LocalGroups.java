@@ -113,16 +113,10 @@ public final class LocalGroups {
     }
 
     private boolean isKeptOut(ProcessId from, GroupMessage message) {
-        return switch (message) {
-            case GroupMessage.Join join ->
-                    environment.faults().keepsOut(join.pg(), from, join.device(), false);
-            case CatchUpMessage.ResumableJoin request ->
-                    environment
-                            .faults()
-                            .keepsOut(
-                                    request.pg(), from, request.join().device(), request.resumes());
-            default -> false;
-        };
+        return message instanceof CatchUpMessage.ResumableJoin request
+                && environment
+                        .faults()
+                        .keepsOut(request.pg(), from, request.join().device(), request.resumes());
     }
 
     /** A process has released its leases, so a takeover may be due at the next tick. */

@@ -98,7 +98,6 @@ final class FragmentFamily implements MessageFamily {
     @Override
     public void receive(ProcessId from, PeerMessage message) {
         switch ((FragmentMessage) message) {
-            case FragmentMessage.Put put -> store.put(from, put);
             case FragmentMessage.Store described -> store.store(from, described);
             case FragmentMessage.Find find -> store.find(from, find);
             case FragmentMessage.Get get -> store.get(from, get);

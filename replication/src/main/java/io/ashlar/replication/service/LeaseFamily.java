@@ -114,14 +114,9 @@ final class LeaseFamily implements MessageFamily {
         Sides sides = faults.tieBreak().sides();
         faults.dataLinks().probe();
         TimerChoice.Announcement choice = timerChoice.update(environment.metadata().state());
-        boolean hasSignals =
-                environment.metadata().state().versions().active() >= Signal.FORMAT_VERSION;
-        if (hasSignals) {
-            faults.raft().poll().ifPresent(question -> sendToOthers(nodes, question));
-        }
+        faults.raft().poll().ifPresent(question -> sendToOthers(nodes, question));
         boolean isIsolated = faults.isIsolated();
-        boolean isReleased =
-                release.onHeartbeat(isIsolated, hasSignals, environment.clock().nanos());
+        boolean isReleased = release.onHeartbeat(isIsolated, environment.clock().nanos());
         LeaseMessage.Heartbeat heartbeat =
                 new LeaseMessage.Heartbeat(
                         environment.clock().nanos(),
@@ -225,12 +220,12 @@ final class LeaseFamily implements MessageFamily {
         faults.dataLinks().onHeartbeat(from.node(), heartbeat.isolated());
         int freePercent = devices.freePercent();
         PeerTransport transport = environment.transport();
-        if (freePercent == 0 && environment.metadata().state().versions().active() >= 3) {
+        if (freePercent == 0) {
             transport.send(
                     Lane.LIVENESS, from.node(), new LeaseMessage.FullDevices(devices.full()));
         }
         List<DeviceId> low = devices.withoutHeadroom();
-        if (!low.isEmpty() && environment.metadata().state().versions().active() >= 4) {
+        if (!low.isEmpty()) {
             transport.send(Lane.LIVENESS, from.node(), new LeaseMessage.LowDevices(low));
         }
         leases.onHeartbeat(

@@ -164,8 +164,7 @@ public final class StoredReplicas {
                                 new StoreOp.ReplaceLog(id, List.of()),
                                 new StoreOp.Committed(id, 0),
                                 new StoreOp.PutState(
-                                        id,
-                                        LearnState.encode(new LearnState(0, true, List.of())))));
+                                        id, LearnState.encode(LearnState.INCOMPLETE))));
             }
         }
     }

@@ -222,7 +222,7 @@ final class ReplicaSplit {
 
     /**
      * Truncates the log, which thousands of children would otherwise copy whole. A learner's
-     * entries record what it may lack, and a retried COMPARE AND WRITE needs its mark.
+     * progress refers to its whole log, and a retried COMPARE AND WRITE needs its mark.
      */
     private List<LogEntry> inheritedLog(GroupContents contents, PgId child) {
         List<LogEntry> log = contents.log();

@@ -82,7 +82,7 @@ final class InboundConnection extends FrameDecoder {
         } else if (moving) {
             throw new WireFormatException("type " + type + " before the Hello was answered");
         } else if (type == Hello.TYPE) {
-            onHello(version, Hello.decode(version, body));
+            onHello(version, Hello.decode(body));
         } else {
             throw new WireFormatException("type " + type + " before a Hello");
         }

@@ -67,7 +67,7 @@ final class OutgoingConnection extends FrameDecoder {
                             + ", this node speaks up to "
                             + PeerFrame.VERSION_MAX);
         } else if (queue == null && type == HelloAck.TYPE) {
-            HelloAck ack = HelloAck.decode(version, body);
+            HelloAck ack = HelloAck.decode(body);
             ProcessId accepting = ack.accepting();
             if (!accepting.node().equals(hello.to())) {
                 throw new WireFormatException("accepted by " + accepting);

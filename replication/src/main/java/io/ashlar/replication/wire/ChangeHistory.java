@@ -22,12 +22,11 @@ public record ChangeHistory(List<Run> runs, long ranges) {
     /** Beyond this, the oldest runs are dropped. Each change of the group's members begins one. */
     static final int RUNS_MAX = 1_024;
 
-    /** A record that was begun under an earlier format version may have a gap. */
-    public static final int TRUSTED_FORMAT_VERSION = 6;
-
     private static final int VERSION = 1;
 
-    /** The same layout, for a record that was begun under {@link #TRUSTED_FORMAT_VERSION}. */
+    /**
+     * The same layout, for a record that was begun under format version 6. Others may have a gap.
+     */
     private static final int TRUSTED_VERSION = 2;
 
     /** Consecutive entries of one epoch. */

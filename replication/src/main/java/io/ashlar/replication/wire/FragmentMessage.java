@@ -9,10 +9,8 @@ import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.data.WireFormatException;
-import io.ashlar.common.version.FormatVersion;
 import io.ashlar.replication.Flow;
 import io.ashlar.replication.PeerMessage;
-import io.ashlar.replication.coding.Fragment;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 
@@ -23,11 +21,6 @@ public sealed interface FragmentMessage extends PeerMessage {
 
     /** Maximum fragments in a list. */
     int FRAGMENTS_MAX = 1024;
-
-    @Override
-    default int wireVersion() {
-        return 6;
-    }
 
     @Override
     default Flow flow() {
@@ -43,19 +36,12 @@ public sealed interface FragmentMessage extends PeerMessage {
         UNAVAILABLE
     }
 
-    /** Stores a whole fragment. It is answered when the fragment is durable and was read back. */
-    @Encoded(type = 0x0601, values = Codec.class)
-    record Put(long id, DeviceId device, @As("Home") PgId home, ChunkId fragment, Blocks blocks)
-            implements FragmentMessage, PutCodec {
-
-        @Override
-        public int selfCheckedBytes() {
-            return blocks.data().length();
-        }
-    }
+    /** A whole fragment, and where it is stored. */
+    record Put(long id, DeviceId device, @As("Home") PgId home, ChunkId fragment, Blocks blocks) {}
 
     /**
-     * A put that also stores the description of the fragment's stripe.
+     * Stores a fragment with the description of its stripe. It is answered when the fragment is
+     * durable and was read back.
      *
      * @param isReplacement whether it may use the device's headroom, because the same change of the
      *     map frees at least as much there
@@ -65,13 +51,8 @@ public sealed interface FragmentMessage extends PeerMessage {
             implements FragmentMessage, StoreCodec {
 
         @Override
-        public int wireVersion() {
-            return FormatVersion.numbered(4).wire();
-        }
-
-        @Override
         public int selfCheckedBytes() {
-            return put.selfCheckedBytes();
+            return put.blocks.data().length();
         }
     }
 
@@ -80,13 +61,7 @@ public sealed interface FragmentMessage extends PeerMessage {
      */
     @Encoded(type = 0x0607, values = Codec.class)
     record Find(long id, DeviceId device, @As("Home") PgId home, ChunkId chunk)
-            implements FragmentMessage, FindCodec {
-
-        @Override
-        public int wireVersion() {
-            return FormatVersion.numbered(4).wire();
-        }
-    }
+            implements FragmentMessage, FindCodec {}
 
     /** Reads blocks of a fragment, or only verifies them and returns their digest. */
     @Encoded(type = 0x0602, values = Codec.class)
@@ -96,13 +71,7 @@ public sealed interface FragmentMessage extends PeerMessage {
             @As("Home") PgId home,
             @As("FragmentRange") BlockRange range,
             boolean isOnlyDigest)
-            implements FragmentMessage, GetCodec {
-
-        @Override
-        public int wireVersion() {
-            return FormatVersion.numbered(range.end() > Fragment.BLOCKS_MAX ? 4 : 3).wire();
-        }
-    }
+            implements FragmentMessage, GetCodec {}
 
     /** Deletes fragments that no stripe map will name again. It has no reply. */
     @Encoded(type = 0x0603, values = Codec.class)
@@ -138,7 +107,6 @@ public sealed interface FragmentMessage extends PeerMessage {
 
     static FragmentMessage decode(int type, ByteBuf in) {
         return switch (type) {
-            case Put.TYPE -> PutCodec.decode(in);
             case Store.TYPE -> StoreCodec.decode(in);
             case Find.TYPE -> FindCodec.decode(in);
             case Get.TYPE -> GetCodec.decode(in);

@@ -4,10 +4,7 @@ import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.codegen.Encoded;
 import io.ashlar.codegen.Encoded.As;
-import io.ashlar.codegen.Encoded.Max;
 import io.ashlar.common.BlockRange;
-import io.ashlar.common.ChunkId;
-import io.ashlar.common.DeviceId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
@@ -22,9 +19,6 @@ public sealed interface GroupMessage extends PeerMessage
                 GroupMessage.PrepareAck,
                 GroupMessage.ReconcileRequest,
                 GroupMessage.ReconcileReply,
-                GroupMessage.Join,
-                GroupMessage.LearnStart,
-                GroupMessage.Inventory,
                 GroupMessage.Copy,
                 GroupMessage.CopyAck,
                 GroupMessage.LearnDone,
@@ -163,74 +157,6 @@ public sealed interface GroupMessage extends PeerMessage
             implements GroupMessage, ReconcileReplyCodec {}
 
     /**
-     * A non-member's request to become a learner, describing its replica.
-     *
-     * @param joinId increases with each request of the process
-     * @param targetsIndex the index of the targets under which it joins
-     * @param device the replica's device, to which its membership will be bound
-     * @param committed its commit point
-     * @param trusted its log matches the group's only up to here; -1 if all of it does
-     * @param allDirty whether any block may be out of date
-     * @param dirty further ranges that may be out of date
-     */
-    @Encoded(type = 0x0105, values = Codec.class)
-    record Join(
-            PgId pg,
-            long joinId,
-            long targetsIndex,
-            long copyBytesMax,
-            DeviceId device,
-            List<LogEntry> entries,
-            long committed,
-            long trusted,
-            boolean allDirty,
-            List<BlockRange> dirty)
-            implements GroupMessage, JoinCodec {}
-
-    /**
-     * Starts a catch-up. From here on, the learner receives every entry as well as copies.
-     *
-     * @param incarnation the process that sent the Join
-     * @param joinId the id of that Join
-     * @param learnId identifies this attempt
-     * @param full the logs do not overlap, so the learner must send its inventory
-     * @param match the learner keeps its log up to here
-     * @param dirty the ranges missing until it has caught up, unless {@code full}
-     * @param nextSequence the first entry that it will receive
-     * @param device the device that the Join described. A process that has since moved the replica
-     *     must ignore the message
-     */
-    @Encoded(type = 0x0106, values = Codec.class)
-    record LearnStart(
-            PgId pg,
-            DeviceId device,
-            long epoch,
-            long primaryEpoch,
-            long incarnation,
-            long joinId,
-            long learnId,
-            boolean full,
-            long match,
-            long nextSequence,
-            List<BlockRange> dirty)
-            implements GroupMessage, LearnStartCodec {}
-
-    /** Digests of a part of the learner's chunks. */
-    @Encoded(type = 0x0107, values = Codec.class)
-    record Inventory(
-            PgId pg,
-            long learnId,
-            boolean last,
-            @Max(Inventory.CHUNKS_MAX) List<ChunkDigest> chunks)
-            implements GroupMessage, InventoryCodec {
-
-        /** Maximum chunks per message. */
-        public static final int CHUNKS_MAX = 4_096;
-
-        public record ChunkDigest(ChunkId chunk, long digest) {}
-    }
-
-    /**
      * A range's contents for a learner, as of this point in the entry stream.
      *
      * @param blocks empty if no member has them intact, in which case the learner marks them as
@@ -265,8 +191,9 @@ public sealed interface GroupMessage extends PeerMessage
     record CopyAck(PgId pg, long learnId, int bytes) implements GroupMessage, CopyAckCodec {}
 
     /**
-     * Ends the copy phase. The learner adopts this log. After a {@link
-     * CatchUpMessage.ResumableStart} it has done that already, and gets only the newest entry.
+     * Ends the copy phase.
+     *
+     * @param entries the primary's newest entry, if it has any
      */
     @Encoded(type = 0x010A, values = Codec.class)
     record LearnDone(
@@ -295,8 +222,7 @@ public sealed interface GroupMessage extends PeerMessage
 
     /**
      * Reports that the sender's blocks are corrupt. From a primary, it requests a member's copy.
-     * From a secondary, with {@code fetchId} 0, it requests that the primary rewrite them. An older
-     * primary sends a {@link FetchReply} instead, which the secondary ignores.
+     * From a secondary, with {@code fetchId} 0, it requests that the primary rewrite them.
      */
     @Encoded(type = 0x010D, values = Codec.class)
     record Fetch(PgId pg, long epoch, long fetchId, BlockRange range)
@@ -348,7 +274,7 @@ public sealed interface GroupMessage extends PeerMessage
             implements GroupMessage, ReadLeaseGrantCodec {}
 
     /** Grants a read lease of the fast timers' duration. */
-    @Encoded(type = 0x0119, values = Codec.class, since = 4)
+    @Encoded(type = 0x0119, values = Codec.class)
     record ShortReadLeaseGrant(ReadLeaseGrant grant)
             implements GroupMessage, ShortReadLeaseGrantCodec {
 
@@ -374,9 +300,6 @@ public sealed interface GroupMessage extends PeerMessage
             case PrepareAck.TYPE -> PrepareAckCodec.decode(in);
             case ReconcileRequest.TYPE -> ReconcileRequestCodec.decode(in);
             case ReconcileReply.TYPE -> ReconcileReplyCodec.decode(in);
-            case Join.TYPE -> JoinCodec.decode(in);
-            case LearnStart.TYPE -> LearnStartCodec.decode(in);
-            case Inventory.TYPE -> InventoryCodec.decode(in);
             case Copy.TYPE -> Copy.decode(in);
             case CopyAck.TYPE -> CopyAckCodec.decode(in);
             case LearnDone.TYPE -> LearnDoneCodec.decode(in);

@@ -17,14 +17,11 @@ public sealed interface LatencyMessage extends PeerMessage {
     int FIRST_TYPE = 0x0211;
     int LAST_TYPE = 0x0214;
 
-    /** The format version that introduced these messages. */
-    int FORMAT = 2;
-
     /** The limit of a report's lists. */
     int ELEMENTS_MAX = 16 * Limits.NODES_MAX;
 
     /** Requests a reply from one of the receiver's event loops. On the data lane. */
-    @Encoded(type = 0x0211, values = Codec.class, since = FORMAT)
+    @Encoded(type = 0x0211, values = Codec.class)
     record Probe(long sentNanos) implements LatencyMessage, ProbeCodec {
 
         @Override
@@ -38,7 +35,7 @@ public sealed interface LatencyMessage extends PeerMessage {
      *
      * @param incarnation the probe's sender, whose clock {@code sentNanos} is from
      */
-    @Encoded(type = 0x0212, values = Codec.class, since = FORMAT)
+    @Encoded(type = 0x0212, values = Codec.class)
     record ProbeReply(long incarnation, long sentNanos) implements LatencyMessage, ProbeReplyCodec {
 
         @Override
@@ -64,7 +61,7 @@ public sealed interface LatencyMessage extends PeerMessage {
      *
      * @param isFromLeader whether the sender is the Raft leader; {@code slow} is empty otherwise
      */
-    @Encoded(type = 0x0213, values = Codec.class, since = FORMAT)
+    @Encoded(type = 0x0213, values = Codec.class)
     record LatencyReport(
             @Max(ELEMENTS_MAX) List<PeerLatency> peers,
             @Max(ELEMENTS_MAX) List<DeviceLatency> devices,
@@ -87,14 +84,13 @@ public sealed interface LatencyMessage extends PeerMessage {
      * @param hung those that are without progress for their limit
      * @param heldDown those that are hung, or have not worked for their hold-down time since
      */
-    @Encoded(type = 0x0214, values = Codec.class, since = HangReport.FORMAT_VERSION)
+    @Encoded(type = 0x0214, values = Codec.class)
     record HangReport(
             @Max(ELEMENTS_MAX) List<DeviceId> stalled,
             @Max(ELEMENTS_MAX) List<DeviceId> hung,
             @Max(ELEMENTS_MAX) List<DeviceId> heldDown)
             implements LatencyMessage, HangReportCodec {
         public static final HangReport EMPTY = new HangReport(List.of(), List.of(), List.of());
-        public static final int FORMAT_VERSION = 4;
 
         public HangReport {
             stalled = List.copyOf(stalled);

@@ -6,7 +6,6 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
-import io.ashlar.common.version.FormatVersion;
 import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.replication.PeerMessage;
@@ -48,7 +47,7 @@ public sealed interface LeaseMessage extends PeerMessage {
      *
      * @param isShort whether the sender will assume only the fast timers' lease
      */
-    @Encoded(type = 0x0208, values = Codec.class, since = 4)
+    @Encoded(type = 0x0208, values = Codec.class)
     record ReadyHeartbeat(boolean isShort, Heartbeat heartbeat)
             implements LeaseMessage, ReadyHeartbeatCodec {}
 
@@ -87,7 +86,7 @@ public sealed interface LeaseMessage extends PeerMessage {
      *
      * @param winners the nodes of the winning side that answer the sender, and are not isolated
      */
-    @Encoded(type = 0x0203, values = Codec.class, since = 3)
+    @Encoded(type = 0x0203, values = Codec.class)
     record Working(@Max(Limits.NODES_MAX) List<NodeId> winners)
             implements LeaseMessage, WorkingCodec {
 
@@ -101,7 +100,7 @@ public sealed interface LeaseMessage extends PeerMessage {
      *
      * @param devices those that are not
      */
-    @Encoded(type = 0x0204, values = Codec.class, since = 3)
+    @Encoded(type = 0x0204, values = Codec.class)
     record FullDevices(@Max(Limits.DEVICES_PER_NODE_MAX) List<DeviceId> devices)
             implements LeaseMessage, FullDevicesCodec {
 
@@ -115,7 +114,7 @@ public sealed interface LeaseMessage extends PeerMessage {
      *
      * @param devices those that have none
      */
-    @Encoded(type = 0x0205, values = Codec.class, since = 4)
+    @Encoded(type = 0x0205, values = Codec.class)
     record LowDevices(@Max(Limits.DEVICES_PER_NODE_MAX) List<DeviceId> devices)
             implements LeaseMessage, LowDevicesCodec {
 
@@ -125,18 +124,16 @@ public sealed interface LeaseMessage extends PeerMessage {
     }
 
     /** The end of the sender's {@link Timeline}: its last segment, and the index of its view. */
-    @Encoded(type = 0x0206, values = Codec.class, since = Timeline.FORMAT_VERSION)
+    @Encoded(type = 0x0206, values = Codec.class)
     record Position(Timeline.Segment segment, long index) implements LeaseMessage, PositionCodec {}
 
     /**
      * The nodes whose heartbeats reach the sender while their data lane is silent. Sent when they
      * change, and with each heartbeat while there are any.
      */
-    @Encoded(type = 0x0207, values = Codec.class, since = SilentData.FORMAT)
+    @Encoded(type = 0x0207, values = Codec.class)
     record SilentData(@Max(Limits.NODES_MAX) List<NodeId> nodes)
             implements LeaseMessage, SilentDataCodec {
-        /** The format version from which nodes probe the data lane. */
-        public static final int FORMAT = 4;
 
         public SilentData {
             nodes = List.copyOf(nodes);
@@ -156,8 +153,6 @@ public sealed interface LeaseMessage extends PeerMessage {
         /** The sender's event loop is late with its probes to the receiver. */
         PROBES_LATE(0x020D);
 
-        public static final int FORMAT_VERSION = 4;
-
         private final int type;
 
         Signal(int type) {
@@ -167,11 +162,6 @@ public sealed interface LeaseMessage extends PeerMessage {
         @Override
         public int type() {
             return type;
-        }
-
-        @Override
-        public int wireVersion() {
-            return FormatVersion.numbered(FORMAT_VERSION).wire();
         }
 
         @Override

@@ -9,7 +9,7 @@ import io.ashlar.common.PgId;
  *
  * @param groupCount the pool's number of groups in the sender's term
  */
-@Encoded(type = 0x0116, values = Codec.class, since = 2)
+@Encoded(type = 0x0116, values = Codec.class)
 public record ReconcileAfterSplit(int groupCount, GroupMessage.ReconcileRequest request)
         implements GroupMessage, ReconcileAfterSplitCodec {
 

@@ -9,7 +9,6 @@ import io.ashlar.common.data.CompareMark;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
-import io.ashlar.common.version.FormatVersion;
 import io.ashlar.replication.Flow;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PgReply;
@@ -116,13 +115,6 @@ public sealed interface RequestMessage extends PeerMessage {
                     out.writeLong(force.volume().value());
                 }
             }
-        }
-
-        @Override
-        public int wireVersion() {
-            return request instanceof PgRequest.ConfirmReclaim
-                    ? FormatVersion.numbered(PgRequest.ConfirmReclaim.FORMAT).wire()
-                    : RequestMessage.super.wireVersion();
         }
 
         /** The primary verifies write data against its own checksums. */

@@ -42,13 +42,16 @@ public sealed interface ScrubMessage extends GroupMessage {
     record Chunks(PgId pg, long epoch, long scrubId, @Max(CHUNKS_MAX) List<ChunkId> chunks)
             implements ScrubMessage, ChunksCodec {}
 
-    /** Requests the member's checksums for a range, which the primary keeps locked meanwhile. */
-    @Encoded(type = 0x0122, values = Codec.class)
-    record Inspect(PgId pg, long epoch, long scrubId, BlockRange range)
-            implements ScrubMessage, InspectCodec {
+    /**
+     * Requests the member's {@link io.ashlar.chunkstore.BlockHashes} for a range, which the primary
+     * keeps locked meanwhile.
+     */
+    @Encoded(type = 0x0124, values = Codec.class)
+    record InspectHashes(PgId pg, long epoch, long scrubId, BlockRange range)
+            implements ScrubMessage, InspectHashesCodec {
 
-        static Inspect decode(ByteBuf in) {
-            Inspect inspect = InspectCodec.decode(in);
+        static InspectHashes decode(ByteBuf in) {
+            InspectHashes inspect = InspectHashesCodec.decode(in);
             if (inspect.range.count() > BLOCKS_MAX) {
                 throw new WireFormatException("inspection of " + inspect.range);
             }
@@ -56,21 +59,7 @@ public sealed interface ScrubMessage extends GroupMessage {
         }
     }
 
-    /**
-     * Like {@link Inspect}. The reply has {@link io.ashlar.chunkstore.BlockHashes} for checksums.
-     */
-    @Encoded(type = 0x0124, values = Codec.class, since = InspectHashes.FORMAT_VERSION)
-    record InspectHashes(PgId pg, long epoch, long scrubId, BlockRange range)
-            implements ScrubMessage, InspectHashesCodec {
-        public static final int FORMAT_VERSION = 5;
-
-        static InspectHashes decode(ByteBuf in) {
-            Inspect inspect = Inspect.decode(in);
-            return new InspectHashes(inspect.pg, inspect.epoch, inspect.scrubId, inspect.range);
-        }
-    }
-
-    /** The member's checksums and corrupt blocks. */
+    /** The member's hashes and corrupt blocks. */
     record Inspected(PgId pg, long epoch, long scrubId, Inspection inspection)
             implements ScrubMessage {
         static final int TYPE = 0x0123;
@@ -107,7 +96,6 @@ public sealed interface ScrubMessage extends GroupMessage {
         return switch (type) {
             case ListChunks.TYPE -> ListChunksCodec.decode(in);
             case Chunks.TYPE -> ChunksCodec.decode(in);
-            case Inspect.TYPE -> Inspect.decode(in);
             case InspectHashes.TYPE -> InspectHashes.decode(in);
             case Inspected.TYPE -> Inspected.decode(in);
             default -> throw new WireFormatException("no group message of type " + type);

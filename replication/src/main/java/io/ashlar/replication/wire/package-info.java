@@ -7,12 +7,9 @@
  * 0x0102 PrepareAck        member → primary         entries up to a sequence number are durable
  * 0x0103 ReconcileRequest  new primary → member     requests a promise and the uncommitted entries
  * 0x0104 ReconcileReply    member → new primary     the promise and those entries
- * 0x0105 Join              process → primary        requests a catch-up; describes the replica
- * 0x0106 LearnStart        primary → learner        the match point and the dirty ranges
- * 0x0107 Inventory         learner → primary        chunk digests, if the logs do not overlap
  * 0x0108 Copy              primary → learner        a range's contents, ordered with the entries
  * 0x0109 CopyAck           learner → primary        the copy is durable
- * 0x010A LearnDone         primary → learner        ends the copy phase; carries the log
+ * 0x010A LearnDone         primary → learner        ends the copy phase
  * 0x010B LearnDoneAck      learner → primary        the learner has durably caught up
  * 0x010C CommitNote        primary → member         the commit point
  * 0x010D Fetch             primary → member         requests blocks to repair corrupt ones
@@ -29,8 +26,10 @@
  * 0x0119 ShortReadLeaseGrant primary → member       grants a read lease under the fast timers
  * 0x0120 ListChunks        primary → member         requests a chunk list, for scrub
  * 0x0121 Chunks            member → primary         the list
- * 0x0122 Inspect           primary → member         requests the checksums of a range
- * 0x0123 Inspected         member → primary         the checksums, and the corrupt blocks
+ * 0x0123 Inspected         member → primary         the hashes, and the corrupt blocks
+ * 0x0124 InspectHashes     primary → member         requests the hashes of a range
+ * 0x0130 ResumableJoin     process → primary        requests a catch-up; describes the replica
+ * 0x0131 ResumableStart    primary → learner        the log, and what the learner lacks of it
  * 0x0201 Heartbeat         any → any                requests a lease
  * 0x0202 HeartbeatReply    any → any                grants it
  * 0x0208 ReadyHeartbeat    any → any                a heartbeat that may request a short lease
@@ -41,6 +40,8 @@
  * 0x0301 GroupRequest      owner → primary          a read, write, compare and write, trim or fence
  * 0x0302 GroupResponse     primary → owner          the result
  * </pre>
+ *
+ * <p>The types 0x0105 to 0x0107, 0x0122 and 0x0601 are retired, and must not be reused.
  */
 @NullMarked
 package io.ashlar.replication.wire;

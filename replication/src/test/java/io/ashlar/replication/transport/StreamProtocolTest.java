@@ -188,7 +188,7 @@ class StreamProtocolTest {
         peer.send(new Hello(TestCluster.CLUSTER, RawPeer.SELF, node(1), Lane.DATA, 1, newer));
         RawPeer.Answer answer = peer.read();
         assertThat(answer.type()).isEqualTo(HelloAck.TYPE);
-        HelloAck ack = HelloAck.decode(answer.version(), Unpooled.wrappedBuffer(answer.body()));
+        HelloAck ack = HelloAck.decode(Unpooled.wrappedBuffer(answer.body()));
         assertThat(ack.versionMax()).isEqualTo(PeerFrame.VERSION_MAX);
         peer.send(7);
         await(() -> victim.data.numbers().contains(7L));
@@ -234,8 +234,7 @@ class StreamProtocolTest {
                 accepted = new RawPeer(listener.accept());
                 open.add(accepted);
                 hello = accepted.read();
-            } while (Hello.decode(hello.version(), Unpooled.wrappedBuffer(hello.body())).lane()
-                    != Lane.DATA);
+            } while (Hello.decode(Unpooled.wrappedBuffer(hello.body())).lane() != Lane.DATA);
             int newest = PeerFrame.VERSION_MAX + 1;
             accepted.write(
                     new HelloAck(RawPeer.SELF, newest).frame(UnpooledByteBufAllocator.DEFAULT),

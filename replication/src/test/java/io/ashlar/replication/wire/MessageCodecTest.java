@@ -81,12 +81,6 @@ class MessageCodecTest {
                 new GroupMessage.PrepareAck(PG, 5, 4, 99, 100, false),
                 new GroupMessage.ReconcileRequest(PG, 5, 5, 0x1234567890L, 98),
                 new GroupMessage.ReconcileReply(PG, 5, 5, 100, List.of(WRITE, TRIM)),
-                new GroupMessage.Join(
-                        PG, 3, 17, 1 << 20, DEVICE, List.of(WRITE), 98, -1, false, List.of(RANGE)),
-                new GroupMessage.LearnStart(
-                        PG, DEVICE, 5, 4, 77, 6, 3, false, 98, 101, List.of(RANGE, RANGE)),
-                new GroupMessage.Inventory(
-                        PG, 3, true, List.of(new GroupMessage.Inventory.ChunkDigest(CHUNK, -7))),
                 new GroupMessage.Copy(PG, 5, 4, 3, RANGE, blocks()),
                 new GroupMessage.Copy(PG, 5, 4, 3, RANGE, none),
                 new GroupMessage.Copy(PG, 5, 4, 3, new BlockRange(CHUNK, 64, 17), sparse()),
@@ -98,7 +92,6 @@ class MessageCodecTest {
                 new ScrubMessage.ListChunks(PG, 5, 8, Optional.of(CHUNK)),
                 new ScrubMessage.ListChunks(PG, 5, 8, Optional.empty()),
                 new ScrubMessage.Chunks(PG, 5, 8, List.of(CHUNK, CHUNK)),
-                new ScrubMessage.Inspect(PG, 5, 9, RANGE),
                 new ScrubMessage.Inspected(
                         PG,
                         5,
@@ -167,7 +160,6 @@ class MessageCodecTest {
                 response(new PgReply.Refused("gone")),
                 new RequestMessage.GroupResponse(7, 1, 2, Optional.empty()),
                 new ReconcileAfterSplit(128, new GroupMessage.ReconcileRequest(PG, 5, 5, 7, 98)),
-                new FragmentMessage.Put(1, DEVICE, HOME, CHUNK, blocks()),
                 new FragmentMessage.Get(1, DEVICE, HOME, RANGE, true),
                 new FragmentMessage.Delete(DEVICE, HOME, List.of(CHUNK, CHUNK.in(3))),
                 new FragmentMessage.Offer(1, DEVICE, PG, List.of(CHUNK)),
@@ -185,7 +177,7 @@ class MessageCodecTest {
                 new GroupMessage.ShortReadLeaseGrant(
                         new GroupMessage.ReadLeaseGrant(PG, 4, 9, -77)),
                 new CatchUpMessage.ResumableJoin(
-                        new GroupMessage.Join(
+                        new CatchUpMessage.Join(
                                 PG,
                                 3,
                                 17,
@@ -198,7 +190,7 @@ class MessageCodecTest {
                                 List.of(RANGE)),
                         PROGRESS),
                 new CatchUpMessage.ResumableStart(
-                        new GroupMessage.LearnStart(
+                        new CatchUpMessage.LearnStart(
                                 PG, DEVICE, 5, 4, 77, 6, 3, false, 98, 101, List.of(RANGE)),
                         List.of(WRITE, TRIM),
                         99,

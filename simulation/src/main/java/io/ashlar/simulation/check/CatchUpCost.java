@@ -14,13 +14,13 @@ import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.state.CachedWrites;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.replication.PeerMessage;
+import io.ashlar.replication.wire.CatchUpMessage;
 import io.ashlar.replication.wire.CatchUpMessage.HashRequest;
+import io.ashlar.replication.wire.CatchUpMessage.Join;
 import io.ashlar.replication.wire.CatchUpMessage.ResumableJoin;
 import io.ashlar.replication.wire.CatchUpMessage.ResumableStart;
-import io.ashlar.replication.wire.ChangeHistory;
 import io.ashlar.replication.wire.GroupMessage;
 import io.ashlar.replication.wire.GroupMessage.Copy;
-import io.ashlar.replication.wire.GroupMessage.Join;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -74,7 +74,7 @@ public final class CatchUpCost {
     private int grainBlocks = 1;
 
     public void onState(ControlState state) {
-        hadNoRecords |= state.versions().active() < ChangeHistory.TRUSTED_FORMAT_VERSION;
+        hadNoRecords |= !state.versions().isFormat6();
         hasCached |=
                 state.pools().keySet().stream().anyMatch(pool -> CachedWrites.mayBeIn(state, pool));
         state.nodes().values().forEach(node -> boots.add(node.bootId()));
@@ -162,7 +162,7 @@ public final class CatchUpCost {
     }
 
     private void onStart(ProcessId from, NodeId to, ResumableStart message) {
-        GroupMessage.LearnStart start = message.start();
+        CatchUpMessage.LearnStart start = message.start();
         message.log().forEach(entry -> onEntry(start.pg(), entry));
         long committed = leftAt.getOrDefault(new Replica(start.pg(), start.device()), 0L);
         Optional<ChunkId> comparedFrom = message.progress().unknownFrom();

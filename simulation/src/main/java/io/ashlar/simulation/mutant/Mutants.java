@@ -94,7 +94,6 @@ public final class Mutants {
         tests.put(PgRules.Rule.SPLIT_STALE_REPLICAS, "SplitAfterMoveTest");
         tests.put(PgRules.Rule.NAMED_DEVICE, "MisplacedGroupTest");
         tests.put(PgRules.Rule.FLATTEN_NEWEST, "FrozenFlatteningTest");
-        tests.put(PgRules.Rule.LIST_STORED, "QueuedWritesTest");
         tests.put(PgRules.Rule.RECORD_ADJOINS_LOG, "ChangeRecordTest");
         tests.put(PgRules.Rule.RECORD_REACHES, "CatchUpRulesTest");
         tests.put(PgRules.Rule.RECORD_BRIDGES_LOGS, "CatchUpRulesTest");

@@ -75,7 +75,7 @@ public record TruthCheck(Testbed cluster, SimRandom random) {
         ControlState state = cluster.newest();
         var health = new HealthProbe(cluster);
         List<Promise> promises = new ArrayList<>();
-        if (!health.hasLeader() || state.versions().active() < 4) {
+        if (!health.hasLeader()) {
             return promises;
         }
         List<NodeRecord> running =

@@ -55,7 +55,6 @@ public final class SpaceInvariant {
     private record Stored(DeviceId device, ChunkId chunk) {}
 
     private final Cluster cluster;
-    private final boolean isSpaceReported;
 
     /** The replicas that are being built from nothing, by a catch-up or a move. */
     private final Set<Replica> building = new HashSet<>();
@@ -63,12 +62,8 @@ public final class SpaceInvariant {
     /** The chunks that a disk has had, and the fragments that take the space of other blocks. */
     private final Set<Stored> replaced = new HashSet<>();
 
-    /**
-     * @param isSpaceReported whether members name their devices without headroom from the start
-     */
-    public SpaceInvariant(Cluster cluster, boolean isSpaceReported) {
+    public SpaceInvariant(Cluster cluster) {
         this.cluster = cluster;
-        this.isSpaceReported = isSpaceReported;
     }
 
     public void onSent(PeerMessage message) {
@@ -85,8 +80,7 @@ public final class SpaceInvariant {
         for (StoreOp op : batch) {
             var replica = new Replica(disk.id(), op.pg());
             if (op instanceof StoreOp.PutState put) {
-                LearnState state = LearnState.decode(put.state());
-                if (state == null || state.trusted() > 0) {
+                if (LearnState.decode(put.state()) == null) {
                     building.remove(replica);
                 } else {
                     building.add(replica);
@@ -130,8 +124,7 @@ public final class SpaceInvariant {
         ControlState view = cluster.viewOf(disk.node());
         PgConfig config = view.placementGroups().get(append.pg());
         VolumeRecord volume = view.volumes().get(range.chunk().volume());
-        if (!isSpaceReported
-                || append.entry().kind() != LogEntry.Kind.WRITE
+        if (append.entry().kind() != LogEntry.Kind.WRITE
                 || range.chunk().isStripeMap()
                 || config == null
                 || volume == null) {

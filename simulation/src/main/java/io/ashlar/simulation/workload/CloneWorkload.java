@@ -220,7 +220,7 @@ public final class CloneWorkload {
         }
     }
 
-    /** The operations that a cluster at format version 1 refuses, and diffs. */
+    /** Diffs, deferred deletions, reverts and direct clones. */
     private void chooseLater(ModelVolume volume, int choice) {
         if (choice < 12 && volume.snapshots.size() < 2) {
             take(volume);

@@ -99,8 +99,8 @@ final class GroupStore {
             case StoreOp.PutLayout put -> layout = put.layout();
             case StoreOp.Committed noted -> committed = noted.sequence();
             case StoreOp.ReplaceLog replace -> {
-                log.removeIf(entry -> entry.sequence() < replace.below());
-                log.addAll(0, replace.entries());
+                log.clear();
+                log.addAll(replace.entries());
             }
             case StoreOp.TrimLog trim ->
                     log.removeIf(entry -> entry.sequence() <= trim.throughSequence());

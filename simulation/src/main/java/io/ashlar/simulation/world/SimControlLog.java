@@ -506,7 +506,8 @@ public final class SimControlLog {
 
     /** A change with {@code --assume-detached}, for workloads whose hosts cache nothing. */
     public Command assumingDetached(Command change) {
-        var wrapped = new HostCommand.WithViewPolicy(ViewPolicy.ASSUME_DETACHED, change);
-        return newest().versions().active() >= wrapped.formatVersion() ? wrapped : change;
+        return newest().versions().isFormat6()
+                ? new HostCommand.WithViewPolicy(ViewPolicy.ASSUME_DETACHED, change)
+                : change;
     }
 }

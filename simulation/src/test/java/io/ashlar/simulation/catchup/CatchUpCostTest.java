@@ -151,38 +151,48 @@ final class CatchUpCostTest {
         assertThat(rig.copiedBlocks()).isEqualTo(missed.size());
     }
 
+    /**
+     * A catch-up before format version 5 left a record of what it lacked. This one names nothing,
+     * and the log has every entry.
+     */
     @Test
-    void beforeTheUpgradeIsFinalizedWholeChunksAreCompared() {
-        Options options = CalmOptions.of(SEED, new Options.Cluster(3, 1, 3, 1, 1));
-        var rig =
-                new CatchUpRig(
-                        SEED, options.with(options.operation().withFirstFormat(4)), SETTINGS);
+    void aCatchUpThatAnOldReleaseLeftUnfinishedIsCompleted() {
+        CatchUpRig rig = CatchUpRig.ofOneGroup(SEED, SETTINGS);
         VolumeId volume = rig.fill("pool", CHUNKS);
         rig.stop(ABSENT);
-        rig.scatter(volume, 2, WRITES);
+        PgId pg = rig.groups().iterator().next().id();
+        // version 1, present, the trusted sequence number, not all dirty, no dirty ranges
+        byte[] state = ByteBuffer.allocate(15).put((byte) 1).put((byte) 1).putLong(CHUNKS).array();
+        var block = new BlockRange(new ChunkId(volume, ChunkId.FIRST_LAYER, 1), 5, 1);
+        rig.storeOn(
+                ABSENT,
+                new StoreOp.Copy(pg, block, Blocks.checksummed(withOwnChecksum(1))),
+                new StoreOp.PutState(pg, Payload.of(state)));
+        Set<Integer> missed = rig.scatter(volume, 1, 10);
+        long copied = rig.copiedBlocks();
+
         rig.cluster.restart(ABSENT);
         rig.awaitEqualReplicas();
 
-        assertThat(rig.methods).containsExactly(CatchUpMethod.OLD_FORMAT);
-        assertThat(rig.copiedBlocks()).isEqualTo(2 * CHUNK_BLOCKS);
+        assertThat(rig.methods).containsExactly(CatchUpMethod.UNTRUSTED_LOG);
+        assertThat(rig.copiedBlocks() - copied).isEqualTo(missed.size() + 1);
     }
 
-    /** A comparison of version 4 misses such a block. */
+    /** A comparison before format version 5 missed such a block. */
     @Test
-    void afterTheUpgradeAScrubRepairsADifferenceThatChecksumsHide() {
+    void afterAnUpgradeAScrubRepairsADifferenceThatChecksumsHide() {
         Options options = CalmOptions.of(SEED, new Options.Cluster(3, 1, 3, 1, 1));
         var rig =
                 new CatchUpRig(
-                        SEED, options.with(options.operation().withFirstFormat(4)), SETTINGS);
+                        SEED, options.with(options.operation().withFirstFormat(5)), SETTINGS);
         VolumeId volume = rig.fill("pool", 2);
-        rig.await(rig.write(volume, 1, 5, withOwnChecksum(1)));
-        rig.stop(ABSENT);
         rig.await(rig.write(volume, 1, 5, withOwnChecksum(2)));
-        rig.scatter(volume, 1, WRITES);
-        rig.cluster.restart(ABSENT);
-        rig.until(rig::isWhole);
+        rig.stop(ABSENT);
         PgId pg = rig.groups().iterator().next().id();
         var block = new BlockRange(new ChunkId(volume, ChunkId.FIRST_LAYER, 1), 5, 1);
+        rig.storeOn(ABSENT, new StoreOp.Copy(pg, block, Blocks.checksummed(withOwnChecksum(1))));
+        rig.cluster.restart(ABSENT);
+        rig.until(rig::isWhole);
         Supplier<Payload> stored =
                 () ->
                         rig.disk(ABSENT)

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.StoreOp;
+import io.ashlar.chunkstore.WriteResult;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
@@ -255,6 +256,14 @@ final class CatchUpRig {
 
     SimDisk disk(NodeId node) {
         return cluster.disksOf(node).getFirst();
+    }
+
+    /** Writes to the disk of a stopped node. */
+    void storeOn(NodeId node, StoreOp... ops) {
+        List<WriteResult> results = new ArrayList<>();
+        disk(node).open(cluster.tools().process()).write(List.of(ops), Runnable::run, results::add);
+        until(() -> !results.isEmpty());
+        assertThat(results).containsExactly(WriteResult.DURABLE);
     }
 
     /** Observes what is submitted to a node's disk. */

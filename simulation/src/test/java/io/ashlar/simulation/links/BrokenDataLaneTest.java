@@ -255,25 +255,6 @@ final class BrokenDataLaneTest {
     }
 
     @Test
-    void aMemberWhoseViewLacksTheNewFormatIsNotRemoved() {
-        // Protects a group at 'upgrade finalize', from which on probes are expected.
-        start(1, CalmOptions.atFormat3(1, Shape.THREE.cluster), PgRules.ALL);
-        for (int i = 1; i < servers.size(); i++) {
-            cluster.upgradeNode();
-            cluster.world().runFor(5 * SECOND);
-        }
-        NodeId lagging = servers.getFirst();
-        cluster.freezeView(lagging, 5 * SECOND);
-        cluster.upgradeNode();
-
-        boolean isRemoved =
-                cluster.world().runUntil(() -> !group().members().containsKey(lagging), 5 * SECOND);
-
-        assertThat(cluster.newest().versions().active()).isGreaterThan(3);
-        assertThat(isRemoved).isFalse();
-    }
-
-    @Test
     void aShortOutageMovesNothing() {
         start(1, Shape.THREE.cluster, PgRules.ALL);
         PgConfig before = group();

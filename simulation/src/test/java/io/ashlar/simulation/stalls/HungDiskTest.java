@@ -138,16 +138,6 @@ final class HungDiskTest {
     }
 
     @Test
-    void primariesStayIfAllDisksHangBeforeNodesReportHangs() {
-        // Protects a cluster at format version 3 from endless hand-overs.
-        start(CalmOptions.atFormat3(SEED, shape(3, 2)));
-        long index = cluster.newest().index();
-        cluster.nodes().forEach(node -> cluster.hangDisk(node, HANGS));
-        cluster.world().runFor(4 * SECOND);
-        assertThat(cluster.newest().index()).isEqualTo(index);
-    }
-
-    @Test
     void anIsolatedMemberDoesNotSucceedAHungPrimary() {
         // Protects reads, which a primary without a lease cannot serve.
         start(3, 3);

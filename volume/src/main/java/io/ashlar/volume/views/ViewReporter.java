@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * flight at a time, so that reports apply in order. Owned by the first volume loop.
  */
 public final class ViewReporter {
-    private static final int FORMAT_VERSION = 6;
     private static final int ENTRIES_MAX = 1024;
 
     /** A logout is answered once it is recorded, so that a following command sees it. */
@@ -82,7 +81,7 @@ public final class ViewReporter {
 
     /** Whether the cluster records views. Until then, uses are kept here. */
     public static boolean isActive(ControlState view) {
-        return view.versions().active() >= FORMAT_VERSION;
+        return view.versions().isFormat6();
     }
 
     public void onOpened(ReportedSession session) {

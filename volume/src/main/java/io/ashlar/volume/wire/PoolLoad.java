@@ -14,7 +14,7 @@ import io.ashlar.replication.PeerMessage;
  * @param deepest the highest mean queue depth per weight
  * @param window the queue depth per weight that it allows
  */
-@Encoded(type = 0x0502, values = Values.class, since = PoolLoad.FORMAT)
+@Encoded(type = 0x0502, values = Values.class)
 public record PoolLoad(
         int pool,
         int active,
@@ -24,7 +24,6 @@ public record PoolLoad(
         double deepest,
         double window)
         implements PeerMessage, PoolLoadCodec {
-    static final int FORMAT = 3;
 
     /** The sum of some volumes' mean latencies. */
     public record Latencies(int volumes, long nanos) {

@@ -104,10 +104,8 @@ public final class GroupRecords implements LogWriter {
     }
 
     @Override
-    public void replaceLog(Batch batch, PgId pg, List<LogEntry> entries, long below) {
-        byte[] end =
-                below == Long.MAX_VALUE ? Keys.afterGroup(pg) : Keys.afterEntries(pg, below - 1);
-        batch.deleteRange(logFamily, Keys.group(pg), end);
+    public void replaceLog(Batch batch, PgId pg, List<LogEntry> entries) {
+        batch.deleteRange(logFamily, Keys.group(pg), Keys.afterGroup(pg));
         trimmedThrough.remove(pg);
         for (LogEntry added : entries) {
             append(batch, pg, added);

@@ -80,8 +80,8 @@ public final class JournaledLogs implements LogWriter {
     }
 
     @Override
-    public void replaceLog(Batch batch, PgId pg, List<LogEntry> entries, long below) {
-        trimLog(batch, pg, below == Long.MAX_VALUE ? below : below - 1);
+    public void replaceLog(Batch batch, PgId pg, List<LogEntry> entries) {
+        trimLog(batch, pg, Long.MAX_VALUE);
         for (LogEntry entry : entries) {
             append(batch, pg, entry);
         }

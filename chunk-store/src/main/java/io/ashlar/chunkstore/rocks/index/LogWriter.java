@@ -12,8 +12,7 @@ import java.util.List;
 public interface LogWriter {
     void append(Batch batch, PgId pg, LogEntry entry);
 
-    /** Replaces the entries below a sequence number. */
-    void replaceLog(Batch batch, PgId pg, List<LogEntry> entries, long below);
+    void replaceLog(Batch batch, PgId pg, List<LogEntry> entries);
 
     void trimLog(Batch batch, PgId pg, long throughSequence);
 

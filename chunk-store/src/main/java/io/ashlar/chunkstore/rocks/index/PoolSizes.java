@@ -4,14 +4,10 @@ import io.ashlar.chunkstore.rocks.db.Batch;
 import io.ashlar.chunkstore.rocks.db.RocksStore;
 import io.ashlar.chunkstore.rocks.db.Seal;
 import io.ashlar.common.PgId;
-import io.ashlar.common.version.FormatVersion;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 
@@ -24,8 +20,8 @@ import org.rocksdb.RocksDBException;
  * with each change. Startup uses the higher revision.
  *
  * <p>A pool's count includes the blocks of zeros that hide older layers. Those take no space, and
- * have a second count under the pool {@code -2 - id}, which is stored from format version 5 on. It
- * lacks the zeros that were written earlier, so a pool's size may be too high until they are gone.
+ * have a second count under the pool {@code -2 - id}, which lacks those written before format
+ * version 5, so a pool's size may be too high until they are gone.
  */
 public final class PoolSizes {
     private static final int ENTRY_BYTES = Integer.BYTES + Long.BYTES;
@@ -35,14 +31,6 @@ public final class PoolSizes {
     private final Map<Integer, Long> blocks = new HashMap<>();
     private long revision;
     private long revisionInIndex;
-    private final BooleanSupplier storesZeros;
-
-    /**
-     * @param active the cluster's format version
-     */
-    public PoolSizes(Supplier<FormatVersion> active) {
-        this.storesZeros = () -> active.get().number() >= 5;
-    }
 
     /**
      * Counts blocks whose places change.
@@ -101,13 +89,8 @@ public final class PoolSizes {
     public synchronized byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate((1 + blocks.size()) * ENTRY_BYTES);
         out.putInt(REVISION).putLong(revision);
-        boolean withZeros = storesZeros.getAsBoolean();
-        blocks.forEach((pool, count) -> {
-            if (pool >= 0 || withZeros) {
-                out.putInt(pool).putLong(count);
-            }
-        });
-        return Arrays.copyOf(out.array(), out.position());
+        blocks.forEach((pool, count) -> out.putInt(pool).putLong(count));
+        return out.array();
     }
 
     /** Adds the counts to a commit's batch, if they have changed since the last one. */

@@ -136,13 +136,8 @@ public record PendingWrite(
                 checkRange(range);
                 yield (long) range.count() * OP_BYTES;
             }
-            case StoreOp.ReplaceLog(_, List<LogEntry> entries, long below) -> {
+            case StoreOp.ReplaceLog(_, List<LogEntry> entries) -> {
                 entries.forEach(PendingWrite::checkEntry);
-                Check.argument(
-                        entries.isEmpty() || entries.getLast().sequence() < below,
-                        "%s among the entries below %s",
-                        entries.isEmpty() ? "none" : entries.getLast(),
-                        below);
                 yield (long) entries.size() * OP_BYTES;
             }
             case StoreOp.PutState(_, var state) -> {

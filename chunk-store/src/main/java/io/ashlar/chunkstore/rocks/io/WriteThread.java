@@ -379,8 +379,7 @@ public final class WriteThread implements Runnable {
             }
             case StoreOp.PutLayout(var pg, var layout) -> records.putLayout(batch, pg, layout);
             case StoreOp.Committed(var pg, long sequence) -> logs.putCommitted(batch, pg, sequence);
-            case StoreOp.ReplaceLog(var pg, var entries, long below) ->
-                    logs.replaceLog(batch, pg, entries, below);
+            case StoreOp.ReplaceLog(var pg, var entries) -> logs.replaceLog(batch, pg, entries);
             case StoreOp.TrimLog(var pg, long through) -> logs.trimLog(batch, pg, through);
             case StoreOp.PutState(var pg, var state) -> records.putState(batch, pg, state);
             case StoreOp.NoteChanges note -> records.changes().add(batch, note);

@@ -103,16 +103,17 @@ class JournaledLogsTest {
                 committed = Optional.of((long) random.nextInt(100));
                 writer.putCommitted(batch, PG, committed.orElseThrow());
             }
-            case 6 -> {
+            case 6 -> { // the journal records with which a catch-up ended before format version 5
                 long below = Math.max(1, sequence - random.nextInt(20));
                 log.headMap(below).clear();
-                writer.replaceLog(batch, PG, entriesBelow(below), below);
+                writer.trimLog(batch, PG, below - 1);
+                entriesBelow(below).forEach(entry -> writer.append(batch, PG, entry));
             }
             case 7 -> {
                 sequence = Math.max(0, sequence - random.nextInt(30));
                 epoch++;
                 log.clear();
-                writer.replaceLog(batch, PG, entriesBelow(sequence + 1), Long.MAX_VALUE);
+                writer.replaceLog(batch, PG, entriesBelow(sequence + 1));
             }
             case 8 -> {
                 log.clear();

@@ -153,7 +153,7 @@ public final class FrozenReader {
         /** Asks for a check. The first one may find that the blocks are readable. */
         private boolean awaitsCheck(ChunkId id) {
             repair.suspects().add(id);
-            return !repair.suspects().isKnown(id) && group.view().versions().active() >= 4;
+            return !repair.suspects().isKnown(id);
         }
 
         private ChunkIndex indexOf(VolumeId volume) {

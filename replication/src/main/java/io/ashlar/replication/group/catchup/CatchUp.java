@@ -6,7 +6,6 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.metadata.cluster.PgConfig;
-import io.ashlar.replication.CatchUpMethod;
 import io.ashlar.replication.GroupStatus;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.blocks.BlockRepair;
@@ -17,18 +16,15 @@ import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.CopyBudget;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.wire.CatchUpMessage;
+import io.ashlar.replication.wire.CatchUpMessage.Join;
 import io.ashlar.replication.wire.CatchUpMessage.ResumableJoin;
-import io.ashlar.replication.wire.CatchUpProgress;
 import io.ashlar.replication.wire.GroupMessage.CopyAck;
-import io.ashlar.replication.wire.GroupMessage.Inventory;
-import io.ashlar.replication.wire.GroupMessage.Join;
 import io.ashlar.replication.wire.GroupMessage.LearnDoneAck;
 import io.ashlar.replication.wire.GroupMessage.Prepare;
 import io.ashlar.replication.wire.GroupMessage.PrepareAck;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -187,38 +183,36 @@ public final class CatchUp {
 
     // ---- start
 
-    public void onJoin(ProcessId from, Join join) {
-        if (!mayJoin(from, join)) {
-            return;
-        }
-        LogMatch match =
-                LogMatch.of(replica.log(), replica.reachesOrigin(), join, environment.rules())
-                        .with(primary.uncommittedRanges());
-        CatchUpMethod method = CatchUpMethod.LOG;
-        if (match.sequence() == 0) {
-            method = join.entries().isEmpty() ? CatchUpMethod.REBUILD : CatchUpMethod.OLD_FORMAT;
-        }
-        var progress = method.isFull() ? CatchUpProgress.unknown(method) : CatchUpProgress.CURRENT;
-        start(from, join, method, progress, learner -> new LogAttempt(context, learner, match));
-    }
-
     /**
      * A request that crossed the start is ignored, since the learner would refuse another start.
      */
     private void onJoin(ProcessId from, ResumableJoin request) {
-        if (!mayJoin(from, request.join())
-                || (attemptOf(from) instanceof ResumableAttempt present && !present.isStarted())) {
+        Join join = request.join();
+        if (!mayJoin(from, join)
+                || (attemptOf(from) instanceof Attempt present && !present.isStarted())) {
             return;
         }
         List<LogEntry> log = replica.log();
         HistoryMatch match =
                 HistoryMatch.of(log, replica.changes().history(), request, environment.rules());
-        start(
-                from,
-                request.join(),
-                match.method(),
-                match.progress(),
-                learner -> new ResumableAttempt(context, learner, match, log));
+        if (!charges.mayStartCatchUp(match.method())) {
+            return;
+        }
+        remove(from.node());
+        var learner =
+                new Learner(
+                        from,
+                        join,
+                        group.nextLearnId(),
+                        match.method(),
+                        match.progress(),
+                        primary.nextSequence(),
+                        environment.clock().nanos());
+        var attempt = new Attempt(context, learner, match, log);
+        attempts.put(from.node(), attempt);
+        charges.setHasLearners(true);
+        environment.counters().learners.increment();
+        attempt.start(join);
     }
 
     private boolean mayJoin(ProcessId from, Join join) {
@@ -232,32 +226,6 @@ public final class CatchUp {
                 && !group.boundLearners().contains(from);
     }
 
-    private void start(
-            ProcessId from,
-            Join join,
-            CatchUpMethod method,
-            CatchUpProgress progress,
-            Function<Learner, Attempt> create) {
-        if (!charges.mayStartCatchUp(method)) {
-            return;
-        }
-        remove(from.node());
-        Attempt attempt =
-                create.apply(
-                        new Learner(
-                                from,
-                                join,
-                                group.nextLearnId(),
-                                method,
-                                progress,
-                                primary.nextSequence(),
-                                environment.clock().nanos()));
-        attempts.put(from.node(), attempt);
-        charges.setHasLearners(true);
-        environment.counters().learners.increment();
-        attempt.start(join);
-    }
-
     // ---- copying
 
     public void onMessage(ProcessId from, CatchUpMessage message) {
@@ -265,18 +233,12 @@ public final class CatchUp {
             onJoin(from, request);
         } else if (message instanceof CatchUpMessage.OfAttempt reply
                 && reply.primaryEpoch() == primary.primaryEpoch()
-                && attemptOf(from, reply.learnId()) instanceof ResumableAttempt attempt) {
+                && attemptOf(from, reply.learnId()) instanceof Attempt attempt) {
             if (!(reply instanceof CatchUpMessage.Aborted)) {
                 attempt.onMessage(reply);
             } else if (!group.boundLearners().contains(from)) {
                 abort("it has ended the catch-up", attempt.learner::equals);
             }
-        }
-    }
-
-    public void onInventory(ProcessId from, Inventory inventory) {
-        if (attemptOf(from, inventory.learnId()) instanceof LogAttempt attempt) {
-            attempt.onInventory(inventory);
         }
     }
 

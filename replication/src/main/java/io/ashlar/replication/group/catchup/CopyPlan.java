@@ -73,14 +73,6 @@ final class CopyPlan {
         queued.remove();
     }
 
-    int queuedCount() {
-        return queued.size();
-    }
-
-    long queuedBytes() {
-        return queued.stream().mapToLong(Piece::bytes).sum();
-    }
-
     boolean isDone() {
         return sources.isEmpty() && open.isEmpty();
     }

@@ -5,19 +5,19 @@ import io.ashlar.common.BlockRange;
 import io.ashlar.replication.CatchUpMethod;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.wire.CatchUpMessage.Join;
 import io.ashlar.replication.wire.CatchUpMessage.ResumableJoin;
 import io.ashlar.replication.wire.CatchUpProgress;
 import io.ashlar.replication.wire.ChangeHistory;
 import io.ashlar.replication.wire.Codec;
-import io.ashlar.replication.wire.GroupMessage.Join;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * What a learner lacks, from format version 5 on (docs/protocol.md, "Learners"). It lacks what has
- * changed since the last entry that it shares with the primary, or since the sequence numbers of
- * its progress. Its own entries above that entry or its commit point may be of a failed term.
+ * What a learner lacks (docs/protocol.md, "Learners"). It lacks what has changed since the last
+ * entry that it shares with the primary, or since the sequence numbers of its progress. Its own
+ * entries above that entry or its commit point may be of a failed term.
  *
  * @param position that shared entry, or 0
  * @param dirty the ranges of those own entries, and what earlier catch-ups have left of such ranges

@@ -163,12 +163,7 @@ final class ChunkCheck {
                         replicas.ofFirstLayer(),
                         loss.layer(),
                         loss.followsLoss() ? former.lost() : new BitSet());
-        if (term.isVersion4()) {
-            lostMap.replace(
-                    (tombstones, isStored) -> onReplaced(round, lostMap, tombstones, isStored));
-        } else {
-            onReplaced(round, lostMap, null, false);
-        }
+        lostMap.replace((tombstones, isStored) -> onReplaced(round, lostMap, tombstones, isStored));
     }
 
     /**
@@ -217,7 +212,7 @@ final class ChunkCheck {
                 stripes.hasRemnants());
         Runnable finish = next;
         Runnable salvage = () -> salvage(stripes.salvageable(), finish);
-        boolean maySearch = !stripes.undecodable().isEmpty() && !hasSearched && term.isVersion4();
+        boolean maySearch = !stripes.undecodable().isEmpty() && !hasSearched;
         next = maySearch ? () -> search(stripes.undecodable(), salvage) : salvage;
         round.unlock.accept(stripes.movedBytes());
     }

@@ -175,11 +175,6 @@ final class CodingTerm extends TermWork {
         return primary.isServing() && group.resident(id.volume()) != null;
     }
 
-    /** Whether fragments describe themselves, and damage is recorded. */
-    boolean isVersion4() {
-        return group.view().versions().active() >= 4;
-    }
-
     /** Whether a stripe has a different code than its pool. */
     boolean isOutdated(Stripe stripe) {
         return !group.coding().code().equals(Optional.of(stripe.code()));

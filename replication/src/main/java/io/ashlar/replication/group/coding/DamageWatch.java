@@ -127,9 +127,7 @@ final class DamageWatch extends Job<DamageWatch.Checks> {
 
     /** Whether the control state has all that was found. */
     boolean isRecorded() {
-        return !term.isVersion4()
-                || !environment.rules().has(Rule.DAMAGE_RECORDED)
-                || recorded().equals(summary());
+        return !environment.rules().has(Rule.DAMAGE_RECORDED) || recorded().equals(summary());
     }
 
     @Override

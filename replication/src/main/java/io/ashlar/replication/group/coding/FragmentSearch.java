@@ -28,8 +28,7 @@ import java.util.stream.Collectors;
 
 /**
  * Asks devices which fragments of a chunk they have, and for the stripe metadata stored with them.
- * Needs format version 4. Callbacks are not run after the term has ended. Owned by the group's
- * shard.
+ * Callbacks are not run after the term has ended. Owned by the group's shard.
  */
 final class FragmentSearch {
     private final CodingTerm term;

@@ -122,14 +122,9 @@ final class FragmentWrites {
                                     term.group.fragmentHome(),
                                     chunk.in(fragment.number()),
                                     blocks);
-                    return term.isVersion4()
-                            ? new FragmentMessage.Store(
-                                    StripeMapCodec.encode(
-                                            new StripeMap(
-                                                    List.of(stripe.describing(index, fragment)))),
-                                    isReplacement,
-                                    put)
-                            : put;
+                    var description = new StripeMap(List.of(stripe.describing(index, fragment)));
+                    return new FragmentMessage.Store(
+                            StripeMapCodec.encode(description), isReplacement, put);
                 },
                 FragmentClient.BACKGROUND_NANOS,
                 term.group.shard(),

@@ -201,7 +201,7 @@ final class StripeAudit extends Job<StripeAudit.Walk> {
             examine(running, id, done);
         } else if (!isOutdated(chunk)
                 || !term.mayWork()
-                || (group.coding().code().isEmpty() && !mayDecode())) {
+                || (group.coding().code().isEmpty() && !primary.hasHeadroom())) {
             place(running, chunk, done);
         } else {
             encoding.code(
@@ -222,15 +222,6 @@ final class StripeAudit extends Job<StripeAudit.Walk> {
                         place(running, chunk, done);
                     }
                 });
-    }
-
-    /**
-     * Before format version 4, only the free percentage of other nodes' fullest devices is known.
-     */
-    private boolean mayDecode() {
-        return primary.hasHeadroom()
-                && (term.isVersion4()
-                        || environment.freePercent().getAsInt() >= PoolCoding.LOW_SPACE_PERCENT);
     }
 
     private boolean isOutdated(ChunkIndex chunk) {
@@ -270,8 +261,7 @@ final class StripeAudit extends Job<StripeAudit.Walk> {
                 id,
                 result -> {
                     running.foundRemnants |= result.hasRemnants();
-                    boolean mayRemain =
-                            term.isVersion4() && environment.rules().has(Rule.REMNANTS_CONFORM);
+                    boolean mayRemain = environment.rules().has(Rule.REMNANTS_CONFORM);
                     done.accept(result.conforms() && (mayRemain || !result.hasRemnants()));
                 });
     }

@@ -65,7 +65,7 @@ final class UnusedFragments extends Pass<ChunkId> {
                 || chunk.isLost()
                 || named.stream().anyMatch(each -> each.number() == fragment.layer())) {
             step.skip();
-        } else if (!term.isVersion4() || named.isEmpty()) {
+        } else if (named.isEmpty()) {
             unused.add(fragment);
             step.skip();
         } else {

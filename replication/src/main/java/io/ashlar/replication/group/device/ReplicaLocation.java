@@ -54,8 +54,7 @@ public final class ReplicaLocation {
                 || replica.failure() != null
                 || group.view().recovery().isOpen()) {
             done.accept(new MoveOutcome.NotMoved("the replica is not in sync"));
-        } else if (group.view().versions().active() < 2
-                || node == null
+        } else if (node == null
                 || !node.devices().contains(target.id())
                 || target.id().equals(device.id())) {
             done.accept(new MoveOutcome.NotMoved("device " + target.id() + " cannot take it"));

@@ -87,9 +87,7 @@ final class ReplicaMove implements Mirror.Listener {
     /** Until the copy is complete, the target is marked like a learner that may lack any block. */
     void start(Replica replica) {
         LearnState incomplete =
-                environment.rules().has(Rule.MOVE_MARKED)
-                        ? new LearnState(0, true, List.of())
-                        : null;
+                environment.rules().has(Rule.MOVE_MARKED) ? LearnState.INCOMPLETE : null;
         mirror.writeToTarget(
                 List.of(
                         new StoreOp.PutState(group.id(), LearnState.encode(incomplete)),

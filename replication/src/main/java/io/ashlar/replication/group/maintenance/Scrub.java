@@ -154,9 +154,6 @@ public final class Scrub extends Job<Scrub.Comparison> {
         private @Nullable BlockRange held;
         private long stepBeganNanos;
 
-        /** Whether the current piece is compared by hashes, not by checksums. */
-        private boolean isByHashes;
-
         /** Uncommitted repair entries. The pass completes only when they are committed. */
         private int repairsOpen;
 
@@ -352,22 +349,14 @@ public final class Scrub extends Job<Scrub.Comparison> {
                 return;
             }
             stepBeganNanos = nanos();
-            isByHashes =
-                    group.view().versions().active() >= ScrubMessage.InspectHashes.FORMAT_VERSION;
             long epoch = primary.config().epoch();
             MemberQueries.Query<Inspection> query =
                     queries.send(
-                            id ->
-                                    isByHashes
-                                            ? new ScrubMessage.InspectHashes(
-                                                    group.id(), epoch, id, range)
-                                            : new ScrubMessage.Inspect(
-                                                    group.id(), epoch, id, range),
+                            id -> new ScrubMessage.InspectHashes(group.id(), epoch, id, range),
                             found -> evaluate(range, found, done),
                             () -> inspect(range, done));
             inspections = query;
-            replica.inspect(
-                    range, isByHashes, own -> query.onAnswer(query.id, environment.self(), own));
+            replica.inspect(range, own -> query.onAnswer(query.id, environment.self(), own));
         }
 
         private void evaluate(
@@ -443,9 +432,7 @@ public final class Scrub extends Job<Scrub.Comparison> {
         }
 
         private void write(Repair damaged, @Nullable Blocks blocks) {
-            if (blocks != null
-                    && (isByHashes ? BlockHashes.shortOf(blocks, 0) : blocks.checksums()[0])
-                            == damaged.verdict.checksum()) {
+            if (blocks != null && BlockHashes.shortOf(blocks, 0) == damaged.verdict.checksum()) {
                 repairsOpen++;
                 primary.appendContents(damaged.block, blocks, _ -> onRepaired());
             } else {

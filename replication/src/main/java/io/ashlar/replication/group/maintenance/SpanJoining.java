@@ -62,9 +62,6 @@ public final class SpanJoining extends TermWork implements MaintenanceTask {
     @Override
     public void onView(ControlState former) {
         ControlState view = group.view();
-        if (former.versions().active() != view.versions().active()) {
-            onServing();
-        }
         group.changesSince(former).relayered().forEach(change -> consider(change.volume()));
         if (former.jobs() != view.jobs()
                 || former.imports() != view.imports()
@@ -83,9 +80,7 @@ public final class SpanJoining extends TermWork implements MaintenanceTask {
 
     private void consider(VolumeId id) {
         VolumeRecord volume = group.view().volumes().get(id);
-        if (volume != null
-                && group.isPlaceOf(volume, 0)
-                && group.view().versions().active() >= PgRequest.ConfirmReclaim.FORMAT) {
+        if (volume != null && group.isPlaceOf(volume, 0)) {
             due.add(id);
         }
     }

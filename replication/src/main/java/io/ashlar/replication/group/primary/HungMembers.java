@@ -6,7 +6,6 @@ import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.faults.DeviceHangs;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.shared.GroupEnvironment;
-import io.ashlar.replication.wire.LatencyMessage.HangReport;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -64,15 +63,13 @@ final class HungMembers {
 
     /**
      * Returns a working secondary, if the primary's own device hangs. That needs the members'
-     * promises, which show that each has all committed entries. Before nodes report their hangs,
-     * every secondary would seem to work.
+     * promises, which show that each has all committed entries.
      */
     @Nullable NodeId successor(Primary primary) {
         DeviceHangs hangs = environment.faults().slowness().hangs();
         PgConfig config = primary.config();
         Member self = hangs.isEmpty() ? null : config.members().get(config.primary());
         if (self == null
-                || group.view().versions().active() < HangReport.FORMAT_VERSION
                 || !hasFailed(primary, self, hangs)
                 || !primary.hasPromises()
                 || primary.readLeases().areHeldByNonMembers()) {

@@ -175,17 +175,16 @@ final class Members {
                 || node.classOf(other).equals(node.classOf(member.device()));
     }
 
-    /** Whether all secondaries' devices have their headroom. They report that from version 4 on. */
+    /** Whether all secondaries' devices have their headroom. */
     boolean haveHeadroom() {
         PgConfig config = group.view().placementGroups().get(group.id());
         return config != null
-                && (group.view().versions().active() < 4
-                        || config.members().values().stream()
-                                .filter(member -> nodes.contains(member.node()))
-                                .allMatch(member ->
-                                        environment
-                                                .leases()
-                                                .hasHeadroom(member.process(), member.device())));
+                && config.members().values().stream()
+                        .filter(member -> nodes.contains(member.node()))
+                        .allMatch(member ->
+                                environment
+                                        .leases()
+                                        .hasHeadroom(member.process(), member.device()));
     }
 
     /** Whether all secondaries' devices are writable, as last reported. */

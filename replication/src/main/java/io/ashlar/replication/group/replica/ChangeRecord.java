@@ -51,7 +51,7 @@ public final class ChangeRecord {
     private final RecordSize size;
     private ChangeHistory history = ChangeHistory.NONE;
 
-    /** Whether the record was begun under {@link ChangeHistory#TRUSTED_FORMAT_VERSION} or later. */
+    /** Whether the record was begun under format version 6. */
     private boolean isTrusted;
 
     /** The last entry whose range this process has widened, or 0. */
@@ -99,16 +99,12 @@ public final class ChangeRecord {
         generation++;
     }
 
-    private boolean isFormatTrusted() {
-        return recording.formatVersion().getAsInt() >= ChangeHistory.TRUSTED_FORMAT_VERSION;
-    }
-
     private boolean isDistrusted() {
-        return !isTrusted && isFormatTrusted() && rules.has(Rule.RECORD_RENEWED);
+        return !isTrusted && recording.isFormat6().getAsBoolean() && rules.has(Rule.RECORD_RENEWED);
     }
 
-    /** Deletes a record from before the present format version, which may have a gap. */
-    public void onFormatVersion() {
+    /** Deletes a record from before format version 6, which may have a gap. */
+    public void onFormat6() {
         if (isDistrusted()) {
             forget();
         }
@@ -171,7 +167,7 @@ public final class ChangeRecord {
         List<ChangedRange> ranges = rangesOf(entries.subList(0, entries.size() - 1));
         List<StoreOp> ops = new ArrayList<>();
         if (isEmpty()) {
-            isTrusted = isFormatTrusted();
+            isTrusted = recording.isFormat6().getAsBoolean();
             ops.add(new StoreOp.ForgetChanges(pg));
         }
         ops.add(new StoreOp.NoteChanges(pg, ranges, false));
@@ -239,7 +235,7 @@ public final class ChangeRecord {
         long position = start.start().match();
         StoreOp forget = new StoreOp.ForgetChanges(pg);
         isStored = !primarys.runs().isEmpty();
-        isTrusted = isFormatTrusted();
+        isTrusted = recording.isFormat6().getAsBoolean();
         if (!isStored || position == 0 || log.isEmpty()) {
             reset(primarys);
             return isStored ? List.of(forget, putHistory(history)) : List.of(forget);

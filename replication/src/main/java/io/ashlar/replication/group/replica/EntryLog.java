@@ -8,7 +8,6 @@ import io.ashlar.common.data.CompareMark;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
@@ -109,16 +108,6 @@ final class EntryLog extends AbstractList<LogEntry> implements RandomAccess {
             }
             marks.add(index, entry.marks());
         }
-    }
-
-    /** Unlike the inherited method, it moves the later entries only once. */
-    @Override
-    public boolean addAll(int index, Collection<? extends LogEntry> entries) {
-        List<LogEntry> later = List.copyOf(subList(index, size));
-        removeRange(index, size);
-        entries.forEach(this::add);
-        later.forEach(this::add);
-        return !entries.isEmpty();
     }
 
     @Override

@@ -15,35 +15,27 @@ import org.jspecify.annotations.Nullable;
  * The persistent record of what a learner may be missing. It stays on the device until the learner
  * has caught up (docs/protocol.md, "Learners").
  *
- * @param trusted the learner's log matches the group's only up to this sequence number
- * @param allDirty whether any block may be out of date
- * @param dirty otherwise, the ranges that may be out of date
- * @param progress from format version 5 on. It and {@code dirty} then say what the replica lacks of
- *     its log. For a catch-up of an older version, any block may be out of date
+ * @param dirty ranges that may be out of date, whatever the progress says
+ * @param progress what the replica lacks of its log; null if any block may be out of date
  */
-public record LearnState(
-        long trusted,
-        boolean allDirty,
-        List<BlockRange> dirty,
-        @Nullable CatchUpProgress progress) {
+public record LearnState(List<BlockRange> dirty, @Nullable CatchUpProgress progress) {
+    /** That of a replica whose log says nothing about its data. */
+    public static final LearnState INCOMPLETE = new LearnState(List.of(), null);
+
     private static final int VERSION = 1;
     private static final int PROGRESS_VERSION = 2;
 
-    public LearnState(long trusted, boolean allDirty, List<BlockRange> dirty) {
-        this(trusted, allDirty, dirty, null);
-    }
-
-    public LearnState(List<BlockRange> dirty, CatchUpProgress progress) {
-        this(0, true, dirty, progress);
-    }
-
-    /** Stored format: version, presence flag, state, and in version 2 the progress. */
+    /**
+     * Stored format: version 1, presence flag 1, unused 9, dirty ranges, and in version 2 the
+     * progress. Old records of version 1 may limit what is missing; they count as {@link
+     * #INCOMPLETE} all the same.
+     */
     public static Payload encode(@Nullable LearnState state) {
         ByteBuf out = Unpooled.buffer();
         CatchUpProgress progress = state == null ? null : state.progress;
         out.writeByte(progress == null ? VERSION : PROGRESS_VERSION).writeBoolean(state != null);
         if (state != null) {
-            out.writeLong(state.trusted).writeBoolean(state.allDirty);
+            out.writeLong(0).writeBoolean(true);
             Codec.writeRanges(out, state.dirty);
         }
         if (progress != null) {
@@ -71,10 +63,11 @@ public record LearnState(
         if (!Wire.readBoolean(in)) {
             return null;
         }
-        return new LearnState(
-                Wire.readLong(in),
-                Wire.readBoolean(in),
-                Codec.readRanges(in),
-                version == VERSION ? null : CatchUpProgress.read(in));
+        if (version == VERSION) {
+            return INCOMPLETE;
+        }
+        Wire.readLong(in);
+        Wire.readBoolean(in);
+        return new LearnState(Codec.readRanges(in), CatchUpProgress.read(in));
     }
 }

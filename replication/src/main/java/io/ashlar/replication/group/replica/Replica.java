@@ -19,7 +19,6 @@ import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.replication.wire.CatchUpMessage.ResumableStart;
 import io.ashlar.replication.wire.CatchUpMessage.StoredChunk;
-import io.ashlar.replication.wire.Codec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -47,7 +46,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class Replica {
-    private static final int LOG_ENTRIES_HARD_MAX = Codec.ENTRIES_MAX / 2;
 
     private record InFlight(BlockRange range) {}
 
@@ -198,11 +196,6 @@ public final class Replica {
         return false;
     }
 
-    /** Whether the log has every entry since the group was created. */
-    public boolean reachesOrigin() {
-        return log.isEmpty() ? committed == 0 : log.sequenceAt(0) == 1;
-    }
-
     private int firstAbove(long sequence) {
         int low = 0;
         int high = log.size();
@@ -302,43 +295,6 @@ public final class Replica {
         write(null, ops(new StoreOp.PutState(pg, LearnState.encode(state))), done);
     }
 
-    /**
-     * Truncates the log after {@code match}, and records what is missing. {@code done} runs after
-     * all earlier writes.
-     */
-    public void beginLearning(long match, LearnState state, Consumer<Boolean> done) {
-        changes.forget();
-        log.subList(firstAbove(match), log.size()).clear();
-        learnState = state;
-        List<StoreOp> ops = new ArrayList<>(ops(new StoreOp.ReplaceLog(pg, List.copyOf(log))));
-        ops.add(new StoreOp.PutState(pg, LearnState.encode(state)));
-        if (committed > match) {
-            // The current primary has lost entries that were committed here, so the commit point
-            // moves back.
-            committed = match;
-            committedStored = match;
-            ops.add(new StoreOp.Committed(pg, match));
-        }
-        write(null, ops, done);
-    }
-
-    /**
-     * Completes a catch-up by adopting the primary's log. Entries from {@code own} on were appended
-     * locally and are not adopted: if the device rejects one that is still in flight, the log must
-     * not list it.
-     */
-    public void endLearning(
-            List<LogEntry> entries, long own, long committedSequence, Consumer<Boolean> done) {
-        List<LogEntry> former = entries.stream().filter(entry -> entry.sequence() < own).toList();
-        log.subList(0, firstAbove(own - 1)).clear();
-        log.addAll(0, former);
-        learnState = null;
-        committed = Math.max(committed, Math.min(committedSequence, lastSequence()));
-        List<StoreOp> ops = new ArrayList<>(ops(new StoreOp.ReplaceLog(pg, former, own)));
-        ops.add(new StoreOp.PutState(pg, LearnState.encode(null)));
-        write(null, ops, done);
-    }
-
     public boolean hasWritesInFlight() {
         return writesOutstanding > 0;
     }
@@ -378,10 +334,6 @@ public final class Replica {
         device.chunks(pg, after, max, shard, done);
     }
 
-    public void digest(ChunkId chunk, Consumer<Long> done) {
-        device.digest(pg, chunk, shard, done);
-    }
-
     /**
      * Lists the next chunks with their blocks, without reading data.
      *
@@ -406,13 +358,9 @@ public final class Replica {
                                 }));
     }
 
-    /** Verifies blocks for a scrub, and reports their checksums or hashes. */
-    public void inspect(BlockRange range, boolean byHashes, Consumer<Inspection> done) {
-        if (byHashes) {
-            device.inspectHashes(pg, range, shard, done);
-        } else {
-            device.inspect(pg, range, shard, done);
-        }
+    /** Verifies blocks for a scrub, and reports their hashes. */
+    public void inspect(BlockRange range, Consumer<Inspection> done) {
+        device.inspectHashes(pg, range, shard, done);
     }
 
     /** Runs the task once no write to the range is in flight. */
@@ -533,21 +481,11 @@ public final class Replica {
 
     /**
      * Truncates the entries before the commit point, down to three quarters of the limit. The entry
-     * at that point stays, since every member has it. Before format version 5, a learner's entries
-     * after the match point record what it may be missing; if there are too many, everything is
-     * marked dirty instead.
+     * at that point stays, since every member has it.
      */
     private void trimLog() {
         if (log.size() <= logEntriesMax || changes.isNoting()) {
             return;
-        }
-        LearnState state = learnState;
-        if (state != null && !state.allDirty()) {
-            if (log.size() < LOG_ENTRIES_HARD_MAX) {
-                return;
-            }
-            learnState = new LearnState(0, true, List.of());
-            write(null, ops(new StoreOp.PutState(pg, LearnState.encode(learnState))), _ -> {});
         }
         int surplus = Math.min(log.size() - logEntriesMax * 3 / 4, firstAbove(committed) - 1);
         if (surplus > 0 && keepsChanges.getAsBoolean()) {

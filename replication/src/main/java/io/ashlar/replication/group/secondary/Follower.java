@@ -3,7 +3,6 @@ package io.ashlar.replication.group.secondary;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.chunkstore.ReadResult;
-import io.ashlar.common.BlockRange;
 import io.ashlar.common.Check;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
@@ -13,8 +12,8 @@ import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
+import io.ashlar.replication.wire.CatchUpMessage.LearnStart;
 import io.ashlar.replication.wire.GroupMessage;
-import io.ashlar.replication.wire.GroupMessage.LearnStart;
 import io.ashlar.replication.wire.GroupMessage.Prepare;
 import io.ashlar.replication.wire.GroupMessage.PrepareAck;
 import io.ashlar.replication.wire.GroupMessage.ReconcileReply;
@@ -55,9 +54,6 @@ public final class Follower {
         final long primaryEpoch;
         final long learnId;
 
-        /** The first sequence number that this process may append itself. */
-        final long first;
-
         boolean isCaughtUp;
         long next;
         long durable;
@@ -67,7 +63,6 @@ public final class Follower {
             this.primary = primary;
             this.primaryEpoch = primaryEpoch;
             this.learnId = learnId;
-            this.first = next;
             this.isCaughtUp = learnId == 0;
             this.next = next;
             this.durable = next - 1;
@@ -287,14 +282,13 @@ public final class Follower {
      * Inspects one range at a time. A second request means that the primary has timed out on the
      * first.
      */
-    public void onInspect(ProcessId from, ScrubMessage request, BlockRange range) {
+    public void onInspect(ProcessId from, ScrubMessage.InspectHashes request) {
         if (inspecting || !mayAnswer(request.epoch())) {
             return;
         }
         inspecting = true;
         replica.inspect(
-                range,
-                request instanceof ScrubMessage.InspectHashes,
+                request.range(),
                 found -> {
                     inspecting = false;
                     answer(
@@ -340,7 +334,7 @@ public final class Follower {
             return;
         }
         Check.invariant(
-                term.learnId != 0 || (term.isCaughtUp && term.first == 0),
+                term.learnId != 0 || term.isCaughtUp,
                 "%s: a term that began with a promise is followed as a learner",
                 pg);
         Check.invariant(

@@ -25,6 +25,7 @@ import io.ashlar.replication.wire.CatchUpMessage.CursorNote;
 import io.ashlar.replication.wire.CatchUpMessage.EraseChunk;
 import io.ashlar.replication.wire.CatchUpMessage.HashReply;
 import io.ashlar.replication.wire.CatchUpMessage.HashRequest;
+import io.ashlar.replication.wire.CatchUpMessage.LearnStart;
 import io.ashlar.replication.wire.CatchUpMessage.ListStored;
 import io.ashlar.replication.wire.CatchUpMessage.ResumableStart;
 import io.ashlar.replication.wire.CatchUpMessage.Started;
@@ -34,12 +35,9 @@ import io.ashlar.replication.wire.CatchUpProgress;
 import io.ashlar.replication.wire.GroupMessage;
 import io.ashlar.replication.wire.GroupMessage.Copy;
 import io.ashlar.replication.wire.GroupMessage.CopyAck;
-import io.ashlar.replication.wire.GroupMessage.Inventory;
 import io.ashlar.replication.wire.GroupMessage.LearnDone;
 import io.ashlar.replication.wire.GroupMessage.LearnDoneAck;
-import io.ashlar.replication.wire.GroupMessage.LearnStart;
 import io.ashlar.replication.wire.GroupMessage.LearnWait;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -58,6 +56,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class Learning {
+    private static final int LISTED_CHUNKS_MAX = 4_096;
+
     private final PgId pg;
     private final GroupContext group;
     private final GroupEnvironment environment;
@@ -68,7 +68,6 @@ public final class Learning {
     /** The newest catch-up, which is over unless the follower follows it. */
     private @Nullable FollowedTerm newest;
 
-    private boolean isResumable;
     private long heardNanos;
     private long joinIds;
 
@@ -146,31 +145,12 @@ public final class Learning {
                 && start.device().equals(replica.device().id());
     }
 
-    /** Starts a catch-up of a format version before 5. */
-    public void onStart(ProcessId from, LearnStart start) {
-        long match = start.full() ? 0 : start.match();
-        FollowedTerm term = begin(from, start, false);
-        space.onStart(match == 0);
-        boolean waits = environment.rules().has(Rule.LIST_STORED);
-        replica.beginLearning(
-                match,
-                new LearnState(match, start.full(), start.dirty()),
-                ifStored(
-                        term,
-                        () -> {
-                            if (start.full() && waits) {
-                                sendInventory(term, Optional.empty());
-                            }
-                        }));
-        if (start.full() && !waits) {
-            sendInventory(term, Optional.empty());
-        }
-    }
-
     /** The primary waits for the confirmation, since queued writes are in no list of chunks. */
     public void onStart(ProcessId from, ResumableStart start) {
         forgetJoins();
-        FollowedTerm term = begin(from, start.start(), true);
+        onHeard();
+        FollowedTerm term = follower.followAsLearner(from, start.start());
+        newest = term;
         CatchUpProgress progress = start.progress();
         space.onStart(progress.unknownFrom().isPresent() || !progress.isCoveredBy(start.log()));
         var state =
@@ -178,14 +158,6 @@ public final class Learning {
                         ? new LearnState(start.start().dirty(), progress)
                         : null;
         replica.adoptLog(start, state, ifStored(term, () -> confirmStart(term, Optional.empty())));
-    }
-
-    private FollowedTerm begin(ProcessId from, LearnStart start, boolean keepsProgress) {
-        onHeard();
-        FollowedTerm term = follower.followAsLearner(from, start);
-        newest = term;
-        isResumable = keepsProgress;
-        return term;
     }
 
     /** A device without headroom first lists the chunks that may be copied nevertheless. */
@@ -196,13 +168,13 @@ public final class Learning {
         }
         replica.chunks(
                 after,
-                Inventory.CHUNKS_MAX,
+                LISTED_CHUNKS_MAX,
                 chunks -> {
                     if (!follower.follows(term)) {
                         return;
                     }
                     space.onListed(chunks);
-                    if (chunks.size() < Inventory.CHUNKS_MAX) {
+                    if (chunks.size() < LISTED_CHUNKS_MAX) {
                         send(term, new Started(pg, term.primaryEpoch, term.learnId));
                     } else {
                         confirmStart(term, Optional.of(chunks.getLast()));
@@ -211,37 +183,6 @@ public final class Learning {
     }
 
     // ---- comparisons
-
-    private void sendInventory(FollowedTerm term, Optional<ChunkId> after) {
-        replica.chunks(
-                after,
-                Inventory.CHUNKS_MAX,
-                chunks -> digestNext(term, chunks, new ArrayList<>(chunks.size())));
-    }
-
-    private void digestNext(
-            FollowedTerm term, List<ChunkId> chunks, List<Inventory.ChunkDigest> digests) {
-        if (!follower.follows(term)) {
-            return;
-        }
-        onHeard();
-        if (digests.size() < chunks.size()) {
-            ChunkId chunk = chunks.get(digests.size());
-            replica.digest(
-                    chunk,
-                    digest -> {
-                        digests.add(new Inventory.ChunkDigest(chunk, digest));
-                        digestNext(term, chunks, digests);
-                    });
-            return;
-        }
-        space.onListed(chunks);
-        boolean last = chunks.size() < Inventory.CHUNKS_MAX;
-        send(term, new Inventory(pg, term.learnId, last, digests));
-        if (!last) {
-            sendInventory(term, Optional.of(chunks.getLast()));
-        }
-    }
 
     private void sendStored(FollowedTerm term, ListStored request) {
         replica.listStored(
@@ -329,7 +270,7 @@ public final class Learning {
         CopyPriority priority = environment.copies().priority();
         if (!priority.isOutranked(rank, heardNanos)) {
             priority.onCopy(rank, heardNanos);
-        } else if (isResumable) {
+        } else {
             send(term, new YieldRequest(pg, term.primaryEpoch, term.learnId));
         }
     }
@@ -389,9 +330,7 @@ public final class Learning {
         }
         space.onCopied();
         long last = done.entries().isEmpty() ? 0 : done.entries().getLast().sequence();
-        if (isResumable
-                ? last != replica.lastSequence()
-                : last > 0 && replica.lastSequence() > 0 && last < term.next - 1) {
+        if (last != replica.lastSequence()) {
             abort(term);
             return;
         }
@@ -403,13 +342,9 @@ public final class Learning {
                             term.isCaughtUp = true;
                             send(term, new LearnDoneAck(pg, term.learnId));
                         });
-        Consumer<Boolean> onStored = stored -> confirm.accept(stored && replica.failure() == null);
-        if (isResumable) {
-            replica.commitTo(done.committed());
-            replica.storeLearnState(null, onStored);
-        } else {
-            replica.endLearning(done.entries(), term.first, done.committed(), onStored);
-        }
+        replica.commitTo(done.committed());
+        replica.storeLearnState(
+                null, stored -> confirm.accept(stored && replica.failure() == null));
     }
 
     /** Like {@link #ifStored}; see {@link Rule#PROMOTE_STABLE}. */
@@ -435,9 +370,7 @@ public final class Learning {
     /** The learner joins again once its device is writable. */
     private void abort(FollowedTerm term) {
         if (follower.follows(term)) {
-            if (isResumable) {
-                send(term, new Aborted(pg, term.primaryEpoch, term.learnId));
-            }
+            send(term, new Aborted(pg, term.primaryEpoch, term.learnId));
             follower.stop();
         }
     }

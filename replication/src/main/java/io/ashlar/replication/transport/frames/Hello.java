@@ -44,7 +44,7 @@ public record Hello(
         return frame;
     }
 
-    public static Hello decode(int version, ByteBuf body) {
+    public static Hello decode(ByteBuf body) {
         UUID cluster = Wire.readUuid(body);
         ProcessId from = readProcess(body);
         NodeId to = readNode(body);
@@ -55,13 +55,7 @@ public record Hello(
                     case 1 -> Lane.DATA;
                     default -> throw new WireFormatException("lane " + laneCode);
                 };
-        return new Hello(
-                cluster, from, to, lane, Wire.readLong(body), readVersionMax(version, body));
-    }
-
-    /** Earlier releases support only the version of their frames, and do not send this field. */
-    static int readVersionMax(int version, ByteBuf body) {
-        return body.isReadable() ? Wire.readShort(body) : version;
+        return new Hello(cluster, from, to, lane, Wire.readLong(body), Wire.readShort(body));
     }
 
     static ProcessId readProcess(ByteBuf body) {

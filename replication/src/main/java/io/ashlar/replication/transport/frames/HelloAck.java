@@ -1,6 +1,7 @@
 package io.ashlar.replication.transport.frames;
 
 import io.ashlar.common.ProcessId;
+import io.ashlar.common.data.Wire;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
@@ -22,7 +23,7 @@ public record HelloAck(ProcessId accepting, int versionMax) {
         return frame;
     }
 
-    public static HelloAck decode(int version, ByteBuf body) {
-        return new HelloAck(Hello.readProcess(body), Hello.readVersionMax(version, body));
+    public static HelloAck decode(ByteBuf body) {
+        return new HelloAck(Hello.readProcess(body), Wire.readShort(body));
     }
 }

@@ -19,7 +19,7 @@ import io.netty.util.concurrent.FastThreadLocal;
  */
 public final class PeerFrame {
     public static final int MAGIC = 0x4153484C;
-    public static final int VERSION_MIN = FormatVersion.OLDEST.wire();
+    public static final int VERSION_MIN = FormatVersion.PREVIOUS.wire();
     public static final int VERSION_MAX = FormatVersion.NEWEST.wire();
     public static final int HEADER_BYTES = 32;
 

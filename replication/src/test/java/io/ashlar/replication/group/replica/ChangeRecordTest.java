@@ -22,7 +22,6 @@ import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.replication.group.shared.ChangeBudget;
 import io.ashlar.replication.split.SplitDevice;
-import io.ashlar.replication.wire.ChangeHistory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +41,7 @@ class ChangeRecordTest {
     private final QueuedShard shard = new QueuedShard();
     private ChunkDevice device;
     private boolean isKept = true;
-    private int formatVersion = ChangeHistory.TRUSTED_FORMAT_VERSION;
+    private boolean isFormat6 = true;
     private ChangeBudget budget = new ChangeBudget(SETTINGS.changedRangesMax());
 
     @BeforeEach
@@ -69,7 +68,7 @@ class ChangeRecordTest {
                 shard,
                 SETTINGS,
                 rules,
-                new Recording(() -> isKept, () -> formatVersion, budget));
+                new Recording(() -> isKept, () -> isFormat6, budget));
     }
 
     /** Each entry is for the chunk with its number. */
@@ -141,11 +140,11 @@ class ChangeRecordTest {
     /** Also if the replica was not open during the upgrade. */
     @Test
     void aRecordFromFormatVersion5IsDeletedAfterTheUpgrade() throws InterruptedException {
-        formatVersion = 5;
+        isFormat6 = false;
         withEntries(100);
         assertThat(load(device, PG, PgRules.ALL).changes().history().has(entry(1))).isTrue();
 
-        formatVersion = ChangeHistory.TRUSTED_FORMAT_VERSION;
+        isFormat6 = true;
         Replica replica = load(device, PG, PgRules.ALL);
         assertThat(replica.changes().history().has(entry(1))).isFalse();
         replica.changes().limit();

@@ -64,7 +64,7 @@ class ReplicaTest {
      * no room: a log that names it would say that it is there (docs/protocol.md, "No gaps").
      */
     @Test
-    void aLogThatIsTakenOverNamesNothingThatTheDeviceRefuses() throws Exception {
+    void theLogNamesNothingThatTheDeviceRefuses() throws Exception {
         RocksChunkDevice.format(config(), RandomSource.system());
         QueuedShard shard = new QueuedShard();
         List<Boolean> stored = new ArrayList<>();
@@ -77,11 +77,11 @@ class ReplicaTest {
                             shard,
                             ReplicationSettings.DEFAULT,
                             PgRules.ALL,
-                            new Recording(() -> false, () -> 6, new ChangeBudget(0)));
-            replica.beginLearning(0, new LearnState(0, true, List.of()), _ -> {});
+                            new Recording(() -> false, () -> true, new ChangeBudget(0)));
+            replica.append(entry(1, 1), data(1), false, _ -> {});
             replica.append(entry(2, 1), data(1), false, stored::add);
             replica.append(entry(3, TOO_MANY_BLOCKS), data(TOO_MANY_BLOCKS), false, stored::add);
-            replica.endLearning(log, 2, 3, stored::add);
+            replica.storeLearnState(null, stored::add);
             replica.append(entry(4, 1), data(1), false, stored::add);
             // One task can carry several answers.
             while (stored.size() < 4) {
