@@ -124,8 +124,6 @@ sub _check_access ($scfg, $token) {
     die "the token may only read; create one with '--role operator'\n"
         if $api->get(route('identity'))->{role} eq 'viewer';
     $api->get(route('pools', _pool($scfg)));
-    die "the Ashlar cluster has format version 1; run 'ashlar upgrade finalize'\n"
-        if ($api->get(route('status'))->{formats}{version} // 1) < 2;
     return;
 }
 

@@ -27,7 +27,7 @@ info:
     of this document increases; ignore unknown fields. Changes with unknown fields or query
     parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
     body.
-  version: 1.13.0
+  version: 1.14.0
   x-ashlar-release: 0.7.0
   license:
     name: Apache License 2.0
@@ -147,8 +147,7 @@ paths:
       tags: [cluster]
       summary: Send changes in health to e-mail addresses or a webhook.
       description: >-
-        The settings are encrypted with the cluster key. Needs format version 3, or 4 for Teams, Discord, heartbeats
-        and OAuth.
+        The settings are encrypted with the cluster key.
       x-ashlar-audit: set notification channel {channel}
       x-ashlar-role: admin
       x-ashlar-verbs: [notify set]
@@ -301,7 +300,7 @@ paths:
       x-ashlar-handler: {call: monitoring.health.events}
       tags: [cluster]
       summary: When health conditions began and ended, oldest first; also available without a Raft leader.
-      description: The cluster keeps 1024 events, and records none before format version 2.
+      description: The cluster keeps 1024 events.
       x-ashlar-role: viewer
       x-ashlar-verbs: [events]
       responses:
@@ -350,7 +349,7 @@ paths:
         - {$ref: '#/components/parameters/DryRun'}
         - name: acceptDataLoss
           in: query
-          description: Give up its fragments, even if they cannot be rebuilt. Needs format version 4.
+          description: Give up its fragments, even if they cannot be rebuilt.
           schema: {type: boolean}
       operationId: removeNode
       x-ashlar-handler: {call: cluster.nodes.remove}
@@ -451,7 +450,7 @@ paths:
       description: >-
         `DRAINING`: the node moves the device's replicas to its other devices, and its weight no longer
         includes the device. The drain is complete when the device has 0 `replicas` and no `fragments`.
-        `ACTIVE` ends it. Needs format version 2.
+        `ACTIVE` ends it.
       x-ashlar-audit: set disk {device} of node {node} to {state}
       x-ashlar-role: admin
       x-ashlar-verbs: [device drain, device uncordon]
@@ -469,7 +468,7 @@ paths:
       x-ashlar-handler: {call: cluster.devices.set}
       tags: [nodes]
       summary: Set the class of a device.
-      description: Replicas and fragments of pools that need another class leave it. Needs format version 3.
+      description: Replicas and fragments of pools that need another class leave it.
       x-ashlar-audit: set the class of disk {device} of node {node} to {deviceClass}
       x-ashlar-role: admin
       x-ashlar-verbs: [device set]
@@ -609,7 +608,7 @@ paths:
       tags: [pools]
       summary: Set or remove a pool's latency target.
       description: >-
-        Above it, volumes with deep queues are throttled by weight. Needs format version 3.
+        Above it, volumes with deep queues are throttled by weight.
       x-ashlar-audit: set the latency target of pool {pool}
       x-ashlar-role: operator
       x-ashlar-verbs: [pool latency]
@@ -1094,7 +1093,7 @@ paths:
         Allocated space in one range of a volume. Counts one replica, and includes data shared with
         snapshots and clones. No data is read.
       description: >-
-        It scans the index, whereas `/v1/usage` does not. Before format version 5 it includes zeros.
+        It scans the index, whereas `/v1/usage` does not.
       x-ashlar-role: viewer
       x-ashlar-projects: true
       x-ashlar-verbs: [volume show]
@@ -1173,7 +1172,6 @@ paths:
       summary: Set a volume's weight and reserved rate.
       description: >-
         Omitted values are the defaults. Any other value gives the pool a latency target, if it has none.
-        Needs format version 3.
       x-ashlar-audit: set the priority of volume {volume}
       x-ashlar-role: operator
       x-ashlar-verbs: [volume priority]
@@ -1494,7 +1492,7 @@ paths:
       tags: [backups]
       summary: Delete a backup, and free its space.
       description: >-
-        The newest backup of a series can be deleted only with the series. Needs format version 3.
+        The newest backup of a series can be deleted only with the series.
       x-ashlar-audit: deleted backup {backup} in {repository}
       x-ashlar-role: admin
       x-ashlar-verbs: [backup delete]
@@ -1836,7 +1834,7 @@ paths:
       summary: Lock a snapshot, or extend its lock.
       description: >-
         Until the lock ends, requests that would remove the snapshot or lower its redundancy fail with
-        `locked`. Needs format version 3.
+        `locked`.
       x-ashlar-audit: locked snapshot {volume}@{snapshot}
       x-ashlar-role: operator
       x-ashlar-projects: true
@@ -2328,7 +2326,7 @@ paths:
       x-ashlar-handler: {call: storage.hosts.set}
       tags: [hosts]
       summary: Set the site of a host.
-      description: Its optimized paths, and the owners of its volumes, are then in that site. Needs format version 3.
+      description: Its optimized paths, and the owners of its volumes, are then in that site.
       x-ashlar-audit: set the site of host {host} to {site}
       x-ashlar-role: operator
       x-ashlar-projects: true
@@ -2560,7 +2558,7 @@ paths:
       tags: [access]
       summary: Set the OpenID Connect provider, and the roles of its groups.
       description: >-
-        The node reads the provider's configuration first. Needs format version 3, and 4 for scopes or a client secret.
+        The node reads the provider's configuration first.
       x-ashlar-audit: set up single sign-on with {issuer}
       x-ashlar-role: admin
       x-ashlar-verbs: [sso set]
@@ -2642,7 +2640,7 @@ paths:
       description: >-
         While the cluster lock is on, any request that weakens it, a schedule, a backup policy or a
         repository fails with `delayed`, and takes effect after the delay, unless its object changes meanwhile.
-        Only a node's local token can raise `lockSecondsMax`. Needs format version 3.
+        Only a node's local token can raise `lockSecondsMax`.
       x-ashlar-audit: changed the cluster lock
       x-ashlar-role: admin
       x-ashlar-verbs: [lock set]
@@ -2673,7 +2671,7 @@ paths:
       summary: Give this node's vote to end locks early.
       description: >-
         Takes only the node's local token. The locks end when a majority of the servers has voted within an
-        hour. From format version 4 on, the votes of half of the servers and a witness are enough too.
+        hour. The votes of half of the servers and a witness are enough too.
       x-ashlar-audit: voted to release locks
       x-ashlar-role: admin
       x-ashlar-verbs: [lock release]
@@ -3585,7 +3583,7 @@ components:
         secondsLeft: {type: [integer, 'null'], format: int64, description: At that rate}
         methods:
           type: [array, 'null']
-          description: The replicas by how they catch up. Nodes before 0.7.0 report none.
+          description: The replicas by how they catch up.
           items: {$ref: '#/components/schemas/CopyMethod'}
     CopyMethod:
       type: object
@@ -3713,7 +3711,7 @@ components:
         nvme: {type: [string, 'null'], description: The first NVMe portal; absent if the node does not serve NVMe}
         iscsiPortals: {type: array, items: {type: string}, description: All iSCSI portals}
         nvmePortals: {type: array, items: {type: string}, description: All NVMe/TCP portals}
-        nvmeRdmaPortals: {type: array, items: {type: string}, description: All NVMe/RDMA portals; empty before format version 2}
+        nvmeRdmaPortals: {type: array, items: {type: string}, description: All NVMe/RDMA portals}
     Device:
       x-ashlar-builder: true
       type: object
@@ -3734,7 +3732,7 @@ components:
         replicas: {type: [integer, 'null'], description: 'In-sync replicas on it; while it is draining, also those that catch up or are kept'}
         draining: {type: [boolean, 'null'], description: Whether its replicas move to the node's other devices}
         fragments: {type: [boolean, 'null'], description: 'True if it may have fragments of erasure-coded data, or absent'}
-        deviceClass: {type: [string, 'null'], description: '`nvme`, `ssd` or `hdd`; absent before format version 3'}
+        deviceClass: {type: [string, 'null'], description: '`nvme`, `ssd` or `hdd`'}
         indexDirectory: {type: [string, 'null'], description: 'Where its index and journal are, if not in `directory`'}
         disks: {type: [array, 'null'], items: {$ref: '#/components/schemas/Disk'}, description: 'The disks that it is on; for a failed device, as last seen'}
         hasHeadroom: {type: [boolean, 'null'], description: 'Whether rebuilds, moves, encoding and decoding may write to it'}
@@ -3877,8 +3875,8 @@ components:
         volumes: {type: [integer, 'null'], format: int64}
         snapshots: {type: [integer, 'null'], format: int64}
         hosts: {type: [integer, 'null'], format: int64}
-        snapshotBytes: {type: [integer, 'null'], format: int64, description: Sum of the snapshots' sizes. Needs format version 4}
-        lockSeconds: {type: [integer, 'null'], format: int64, description: The longest lock of a snapshot. Needs format version 4}
+        snapshotBytes: {type: [integer, 'null'], format: int64, description: Sum of the snapshots' sizes}
+        lockSeconds: {type: [integer, 'null'], format: int64, description: The longest lock of a snapshot}
     ProjectUsage:
       type: object
       required: [bytes, volumes, snapshots, hosts]
@@ -4008,7 +4006,7 @@ components:
       properties:
         certificate: {type: string, description: In PEM}
         caCertificate: {type: string, description: In PEM}
-        caKey: {type: string, description: 'In PEM; a server signs its own renewals. Empty for a witness, except in format version 3'}
+        caKey: {type: string, description: 'In PEM; a server signs its own renewals. Empty for a witness'}
         clusterKeys: {type: [string, 'null'], description: The text of the key file}
     RenewWitnessCertificate:
       type: object
@@ -4121,10 +4119,10 @@ components:
         copyBytesPerSecondMax: {type: [integer, 'null'], format: int64}
         explicitAlua: {type: [boolean, 'null'], description: Whether hosts may also move volumes}
         trashSeconds: {type: [integer, 'null'], format: int64, description: How long volumes deleted from now on can be restored; 0 disables the trash}
-        voters: {type: [integer, 'null'], description: 'How many nodes vote in Raft: 1, 3, 5 or 7; 0 for three, or as many as vote already. A change needs format version 2'}
+        voters: {type: [integer, 'null'], description: 'How many nodes vote in Raft: 1, 3, 5 or 7; 0 for three, or as many as vote already'}
         preferredSite: {type: [string, 'null'], description: 'The site that continues if only the link between two sites fails; empty for the first by name'}
-        failover: {type: [string, 'null'], description: 'The failover timers: `fast`, `standard`, or `auto` for the fast ones while pauses and round trips are short. A change needs format version 4'}
-        name: {type: [string, 'null'], description: 'The name of the cluster in notifications and the console; empty for none. A change needs format version 5'}
+        failover: {type: [string, 'null'], description: 'The failover timers: `fast`, `standard`, or `auto` for the fast ones while pauses and round trips are short'}
+        name: {type: [string, 'null'], description: 'The name of the cluster in notifications and the console; empty for none'}
     Pool:
       type: object
       required: [id, name, placementGroups, replicas, inSyncMin, compression, volumes]
@@ -4419,7 +4417,7 @@ components:
         durability: {type: [string, 'null'], enum: [replicated, null], description: Writes are acknowledged before they are on stable storage; absent otherwise}
         writeProtectedBy: {type: [string, 'null'], description: Initiator port of the host that write-protected the volume; absent if none did}
         usedBytes: {type: [integer, 'null'], format: int64, description: 'The stored data that it reads, including that of its origin; only the ashlar command adds it'}
-        origin: {type: [string, 'null'], format: uuid, description: 'For a clone: the id of its snapshot, or the identity of its volume. Absent if it was made before format version 2'}
+        origin: {type: [string, 'null'], format: uuid, description: 'For a clone: the id of its snapshot, or the identity of its volume. Absent if it is not recorded'}
         wwn: {type: [string, 'null'], description: 'The NAA identifier that SCSI hosts see, as 32 hexadecimal digits'}
         priority: {anyOf: [{$ref: '#/components/schemas/Priority'}, {type: 'null'}]}
         notes: {type: [array, 'null'], items: {type: string}, description: 'Only in the response to a creation, clone, rename or restore: what has not carried over, each with its remedy'}
@@ -4591,7 +4589,7 @@ components:
         everySeconds: {type: [integer, 'null'], format: int64, description: 'Whole minutes, up to 366 days'}
         atSeconds: {type: [integer, 'null'], format: int64, description: 0 if absent}
         keep: {type: [integer, 'null']}
-        lockSeconds: {type: [integer, 'null'], format: int64, description: 'How long to lock each snapshot; unchanged if absent. Needs format version 3'}
+        lockSeconds: {type: [integer, 'null'], format: int64, description: 'How long to lock each snapshot; unchanged if absent'}
         addVolumes: {type: [array, 'null'], items: {type: string}, description: 'Instead of volumes: adds these, and keeps the others'}
         removeVolumes: {type: [array, 'null'], items: {type: string}, description: 'Instead of volumes: removes these, which may also be deleted ones'}
     BackupRepository:
@@ -4620,12 +4618,12 @@ components:
         secretAccessKey: {type: [string, 'null']}
         keySecret: {type: [string, 'null'], description: 'The contents of the key file'}
         caCertificates: {type: [string, 'null'], description: 'The CA of the S3 server, in PEM format; the CAs that each node trusts if absent'}
-        secretSessionToken: {type: [string, 'null'], description: 'Of temporary credentials. Needs format version 3'}
-        credentialChain: {type: [boolean, 'null'], description: 'In place of an access key, each node finds credentials as the AWS SDK does. Needs format version 3'}
-        virtualHost: {type: [boolean, 'null'], description: 'Address the bucket as BUCKET.HOST of the endpoint. Needs format version 3'}
+        secretSessionToken: {type: [string, 'null'], description: 'Of temporary credentials'}
+        credentialChain: {type: [boolean, 'null'], description: 'In place of an access key, each node finds credentials as the AWS SDK does'}
+        virtualHost: {type: [boolean, 'null'], description: 'Address the bucket as BUCKET.HOST of the endpoint'}
         create: {type: [boolean, 'null'], description: 'Create an empty repository even if the cluster knows the name'}
-        objectLockSeconds: {type: [integer, 'null'], format: int64, description: 'How long S3 Object Lock keeps all objects after each backup; unchanged if absent. Needs format version 3'}
-        asOf: {type: [string, 'null'], format: date-time, description: 'Only read the versions of objects that existed at this time. Needs format version 3'}
+        objectLockSeconds: {type: [integer, 'null'], format: int64, description: 'How long S3 Object Lock keeps all objects after each backup; unchanged if absent'}
+        asOf: {type: [string, 'null'], format: date-time, description: 'Only read the versions of objects that existed at this time'}
     RepositoryCheck:
       type: object
       required: [node]
@@ -4675,8 +4673,8 @@ components:
         keepMonthly: {type: [integer, 'null'], description: '6 by default'}
         bytesPerSecond: {type: [integer, 'null'], format: int64, description: 'Limits uploads and verification; 0, the default, for no limit'}
         verifySeconds: {type: [integer, 'null'], format: int64, description: 'The time between verifications; 0 for none. 30 days by default'}
-        labels: {type: [array, 'null'], items: {type: string}, description: 'Each KEY or KEY=VALUE; also selects the volumes that have all of them. Needs format version 3'}
-        project: {type: [string, 'null'], description: 'Also selects its volumes, or with labels those that match both; empty for none. Needs format version 3'}
+        labels: {type: [array, 'null'], items: {type: string}, description: 'Each KEY or KEY=VALUE; also selects the volumes that have all of them'}
+        project: {type: [string, 'null'], description: 'Also selects its volumes, or with labels those that match both; empty for none'}
         forgetLost: {type: [boolean, 'null'], description: 'Stop reporting the backups that the repository has lost'}
         addVolumes: {type: [array, 'null'], items: {type: string}, description: 'Instead of volumes: adds these, and keeps the others'}
         removeVolumes: {type: [array, 'null'], items: {type: string}, description: 'Instead of volumes: removes these, which may also be deleted ones'}
@@ -5167,7 +5165,7 @@ components:
         pool: {type: [string, 'null']}
         volumes: {type: [array, 'null'], items: {$ref: '#/components/schemas/PeerVolume'}, description: 'Those whose names must be free'}
         checkOnly: {type: [boolean, 'null'], description: 'Whether nothing is to be created'}
-        snapshots: {type: [boolean, 'null'], description: 'With `checkOnly`, whether the peer must be able to receive snapshots'}
+        snapshots: {type: [boolean, 'null'], description: 'True with `checkOnly`, so that a peer that is too old refuses the offer'}
     PeerVolume:
       type: object
       description: A volume of a mirror.
@@ -5190,7 +5188,7 @@ components:
     PeerReport:
       type: object
       description: One side of a mirror, as the other reads it.
-      required: [cluster, role, volumes, points, rpoSeconds, bytesPerSecond, paused, recovered, mismatched, error]
+      required: [cluster, role, volumes, points, rpoSeconds, bytesPerSecond, paused, recovered, mismatched, error, pool, extras]
       properties:
         cluster: {type: string, format: uuid}
         role: {type: string}
@@ -5202,11 +5200,11 @@ components:
         recovered: {type: boolean, description: 'Whether it needs a resync after a recovery of the control state'}
         mismatched: {type: boolean, description: 'Whether a verification has failed'}
         error: {type: string, description: 'May be empty'}
-        pool: {type: [string, 'null'], description: 'In which it creates copies'}
-        extras: {anyOf: [{$ref: '#/components/schemas/PeerExtras'}, {type: 'null'}]}
+        pool: {type: string, description: 'In which it creates copies'}
+        extras: {$ref: '#/components/schemas/PeerExtras'}
     PeerExtras:
       type: object
-      description: The part of a report that needs format version 3.
+      description: The part of a report about transfers, snapshots and protection.
       required: [described, stalled, backedUp, scheduled, warning, snapshots, snapshotDigests, layers]
       properties:
         described: {type: boolean, description: 'Whether the newest point has names, labels and limits'}

@@ -130,7 +130,7 @@ public final class Catalog {
      * Finds a retained backup.
      *
      * @param name its id, or a policy for that policy's newest backup
-     * @param mayIndex whether it adds the series of earlier releases to the index
+     * @param mayIndex whether it adds the series that the index lacks
      */
     public Found find(String name, Duration patience, boolean mayIndex) {
         return Backup.Id.parse(name)
@@ -294,7 +294,7 @@ public final class Catalog {
         }
     }
 
-    /** Adds the series of earlier releases to the index, as many as it can in this time. */
+    /** Adds the series that the index lacks, as many as it can in this time. */
     public void completeIndex(Duration patience) {
         Map<UUID, String> index = index();
         read(

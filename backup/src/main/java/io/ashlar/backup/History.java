@@ -4,6 +4,7 @@ import io.ashlar.backup.format.Manifest;
 import io.ashlar.backup.format.ManifestCodec;
 import io.ashlar.backup.format.ObjectId;
 import io.ashlar.backup.format.RepositoryKey;
+import io.ashlar.backup.legacy.UnclaimedRuns;
 import io.ashlar.backup.store.ObjectStore;
 import io.ashlar.backup.store.StorageException;
 import java.nio.charset.StandardCharsets;
@@ -246,18 +247,12 @@ public final class History {
         return ids;
     }
 
-    /**
-     * Release 0.4 wrote no claims. Its pruning leaves one pending object up to the newest run, so
-     * that is the second copy if it is the oldest, and the only one of its run.
-     */
+    /** The second copy of the manifest of a run that has no claim. */
     Optional<Manifest> unclaimedCopy(NavigableSet<ObjectId> pending, long run) {
-        if (pending.isEmpty()
-                || pending.first().run() != run
-                || pending.stream().filter(id -> id.run() == run).count() > 1
-                || store.size(series.runName(run, RunListing.CLAIM)).isPresent()) {
-            return Optional.empty();
-        }
-        return pending(pending.first()).filter(manifest -> !manifest.isCheckpoint());
+        return UnclaimedRuns.secondCopy(pending, run)
+                .filter(_ -> store.size(series.runName(run, RunListing.CLAIM)).isEmpty())
+                .flatMap(this::pending)
+                .filter(manifest -> !manifest.isCheckpoint());
     }
 
     Head head() {

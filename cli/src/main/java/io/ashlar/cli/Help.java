@@ -61,9 +61,7 @@ final class Help {
     static void show(CommandLine root, List<String> words) {
         CommandLine command = root;
         for (String word : words) {
-            CommandLine next =
-                    command.getSubcommands()
-                            .get(FormerVerbs.current(command.getCommandSpec(), word));
+            CommandLine next = command.getSubcommands().get(word);
             if (next == null) {
                 throw new ParameterException(command, noCommand(command, word));
             }

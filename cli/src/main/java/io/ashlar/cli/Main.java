@@ -143,7 +143,6 @@ public final class Main implements Runnable {
                 .setParameterExceptionHandler(Main::onWrongUsage);
         Examples.addTo(line);
         Help.addTo(line);
-        FormerVerbs.addTo(line);
         return line;
     }
 

@@ -58,7 +58,8 @@ class CommandLineTest {
              "failureDomain": "rack-1", "adminState": "ACTIVE",
              "addresses": {"iscsi": "127.0.0.1:3260", "data": "127.0.0.1:7460",
                            "liveness": "127.0.0.1:7461", "raft": "127.0.0.1:7462",
-                           "api": "127.0.0.1:7480"},
+                           "api": "127.0.0.1:7480", "iscsiPortals": ["127.0.0.1:3260"],
+                           "nvmePortals": [], "nvmeRdmaPortals": []},
              "primaries": 22, "replicas": 64, "volumes": 0,
              "devices": [{"id": "00000000-0000-0001-0000-000000000002", "capacityBytes": 1048576,
                           "usedBytes": 4096, "writable": true, "failure": null}]}
@@ -162,32 +163,6 @@ class CommandLineTest {
                             assertThat(out.toString()).contains("  " + line.split("  # ")[0]));
             open.addAll(command.getSubcommands().values());
         }
-    }
-
-    /** Protects scripts of earlier releases: the former spellings send the same requests. */
-    @ParameterizedTest
-    @CsvSource({
-        "notify remove chat, notify delete chat",
-        "backup repository remove nas, backup repository delete nas",
-        "mirror peer remove south --force, mirror peer delete south --force",
-        "sso off, sso delete",
-        "volume resize demo 2GiB, volume resize demo --size 2GiB",
-        "pool latency default off, pool latency default none"
-    })
-    void formerSpellingsStillWork(String former, String present) {
-        for (String command : List.of(former, present)) {
-            assertThat(ashlar((command + " -o json --api " + api).split(" ")))
-                    .as(err.toString())
-                    .isZero();
-        }
-        assertThat(requests).hasSize(2).containsOnly(requests.getFirst());
-    }
-
-    @Test
-    void formerSpellingsAreInNoHelp() {
-        assertThat(ashlar("notify", "--help")).isZero();
-        assertThat(ashlar("help", "notify", "remove")).isZero();
-        assertThat(out.toString()).contains("Usage: ashlar notify delete").doesNotContain("remove");
     }
 
     @Test

@@ -99,7 +99,8 @@ class ContractTest {
                     "{\"name\": \"vm1\", \"anyHostLun\": 1, \"mappings\": [],"
                             + " \"identity\": \"6ba7b810-9dad-41d1-80b4-00c04fd430c8\"}";
         } else if (path.equals("/v1/status")) {
-            answer = "{\"target\": \"t\", \"nodes\": [{\"addresses\": {\"iscsi\": \"a:1\"}}]}";
+            answer =
+                    "{\"target\": \"t\", \"nodes\": [{\"addresses\": {\"iscsiPortals\": [\"a:1\"]}}]}";
         } else if (path.equals("/v1/hosts")) {
             answer = "[]";
         } else if (path.equals("/v1/volumes/copy")) {

@@ -180,7 +180,7 @@ class ModuleBoundariesTest {
                 .resideOutsideOfPackage("io.ashlar..legacy")
                 .and()
                 .haveNameNotMatching(
-                        ".*\\.(CommandFormat|SnapshotCodec|StateExportCodec|IdentityCodec|ProtoFields|RocksDevice|DeviceFormat)")
+                        ".*\\.(CommandFormat|SnapshotCodec|StateExportCodec|IdentityCodec|ProtoFields|RocksDevice|DeviceFormat|History|TokenOperations)")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.ashlar..legacy")

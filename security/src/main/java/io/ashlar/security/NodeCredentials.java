@@ -53,7 +53,7 @@ public final class NodeCredentials {
     /** Empty on a server. */
     private final Optional<CertificateIssuer> issuer;
 
-    /** Empty on a witness, unless it has a key from format version 3. */
+    /** Empty on a witness, unless it has not yet erased a key from before an upgrade. */
     private volatile Optional<CertificateAuthority> authority;
 
     private volatile X509Certificate certificate;

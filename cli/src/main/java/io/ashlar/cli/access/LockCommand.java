@@ -93,7 +93,7 @@ public final class LockCommand {
             description = {
                 "End locks early.",
                 "Run it with --local as root on a majority of the servers, within an hour."
-                        + " From format version 4 on, half of the servers and a witness are enough too."
+                        + " Half of the servers and a witness are enough too."
             })
     void release(
             @Mixin Connection connection,

@@ -7,7 +7,6 @@ import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.client.Reply;
-import io.ashlar.cli.common.CliException;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -100,16 +99,7 @@ public final class BackupCommand {
     /** Oldest first. Warns of series that are unreadable. */
     private static Reply<List<Schemas.VolumeBackup>> backups(
             Connection connection, String repository) {
-        var series = Api.listBackupSeries(repository);
-        JsonNode all;
-        try {
-            all = connection.send(series).json();
-        } catch (CliException e) {
-            if (String.valueOf(e.getMessage()).contains(series.path())) {
-                return connection.send(Api.listVolumeBackups(repository)); // a node of release 0.4
-            }
-            throw e;
-        }
+        JsonNode all = connection.send(Api.listBackupSeries(repository)).json();
         BackupText.warnings(
                         all.valueStream()
                                 .map(each ->

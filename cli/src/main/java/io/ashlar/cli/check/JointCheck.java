@@ -138,7 +138,7 @@ final class JointCheck {
         }
     }
 
-    /** A node of an older release has no check. Empty if nothing listens on its usual ports. */
+    /** For a server that runs no check. Empty if nothing listens on its usual ports. */
     private Optional<Peer> probeWithoutCheck(InetAddress peer) {
         int offset = checkPort - NodePort.CHECK.number();
         List<Endpoint> endpoints =

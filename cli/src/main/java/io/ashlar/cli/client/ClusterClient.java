@@ -252,8 +252,8 @@ public final class ClusterClient {
     }
 
     /**
-     * The manual of the node that gave this response. Empty if that node has none, as before
-     * release 0.7.0, or does not answer at once.
+     * The manual of the node that gave this response. Empty if that node has none, or does not
+     * answer at once.
      */
     public Optional<HealthManual> manualOf(Response response) {
         return nodes.stream()

@@ -4,10 +4,7 @@ import io.ashlar.api.Schemas;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/**
- * The options of {@code ashlar volume map}. One that is not given is not sent, since older nodes
- * refuse it.
- */
+/** The options of {@code ashlar volume map}. */
 final class MappingOptions {
     @Option(names = "--read-only", description = "The hosts see a write-protected disk.")
     private @Nullable Boolean readOnly;

@@ -48,7 +48,7 @@ public final class NodeCommand {
             @Option(
                             names = "--witness",
                             description =
-                                    "Restrict the token to a witness, which does not receive the cluster keys or, from format version 4 on, the CA's key.")
+                                    "Restrict the token to a witness, which does not receive the cluster keys or the CA's key.")
                     boolean isForWitness) {
         var wanted =
                 new Schemas.CreateJoinToken(

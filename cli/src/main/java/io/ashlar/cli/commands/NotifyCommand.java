@@ -40,13 +40,14 @@ public final class NotifyCommand {
                 description = "Send no messages, and request the URL every minute.")
         boolean isHeartbeat;
 
-        /** Slack has a field of its own, which older nodes know. */
         @Nullable String name(Connection connection) {
             if (Stream.of(isSlack, isTeams, isDiscord, isHeartbeat).filter(is -> is).count() > 1) {
                 throw connection.usage(
                         "give only one of --slack, --teams, --discord and --heartbeat");
             }
-            return isTeams ? "teams" : isDiscord ? "discord" : isHeartbeat ? "heartbeat" : null;
+            return isSlack
+                    ? "slack"
+                    : isTeams ? "teams" : isDiscord ? "discord" : isHeartbeat ? "heartbeat" : null;
         }
     }
 
@@ -115,7 +116,7 @@ public final class NotifyCommand {
         var request =
                 new Schemas.SetChannel(
                         url.equals("-") ? SecretFile.text(url) : url,
-                        kind.isSlack,
+                        null,
                         from,
                         to,
                         user,

@@ -214,7 +214,7 @@ public final class PoolCommand {
                             .movePointRight(3 * List.of("us", "ms", "s").indexOf(time.group(2)))
                             .longValue();
         }
-        if (micros == null ? !target.matches("none|off") : micros == 0) {
+        if (micros == null ? !target.equals("none") : micros == 0) {
             throw connection.usage(
                     "'" + target + "' is not a latency target; write for example 3ms, or none");
         }

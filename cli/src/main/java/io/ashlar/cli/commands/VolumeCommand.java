@@ -322,9 +322,9 @@ public final class VolumeCommand {
             @Option(
                             names = {"-s", "--size"},
                             paramLabel = "SIZE",
-                            description = "Its new size, for example 20GiB; required.")
-                    @Nullable String sizeOption,
-            @Parameters(arity = "0..1", hidden = true) @Nullable String formerSize,
+                            required = true,
+                            description = "Its new size, for example 20GiB.")
+                    String size,
             @Option(
                             names = "--shrink",
                             description =
@@ -337,10 +337,6 @@ public final class VolumeCommand {
                                     "With --shrink: do not check for data beyond the new end; it"
                                             + " is lost, except in snapshots.")
                     boolean discardData) {
-        String size = sizeOption != null ? sizeOption : formerSize;
-        if (size == null || (sizeOption != null && formerSize != null)) {
-            throw connection.usage("give the new size once, with --size");
-        }
         if (discardData && !shrink) {
             throw connection.usage("--discard-data requires --shrink");
         }

@@ -75,7 +75,6 @@ final class MirrorText {
                 + warnings(mirror, String.format(Locale.ROOT, "%-16s", "warning"));
     }
 
-    /** A node of an older release reports none. */
     private static String warnings(MirrorStatus mirror, String prefix) {
         return Objects.requireNonNullElse(mirror.warnings(), List.<String>of()).stream()
                 .map(text -> prefix + PrintableText.escape(text) + "\n")

@@ -5,7 +5,6 @@ import io.ashlar.cli.client.NodeFile;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Invocation;
 import io.ashlar.security.CertificateAuthority;
-import io.ashlar.security.NodeCredentials;
 import java.security.KeyPair;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -52,13 +51,8 @@ public final class EnrollCommand implements Runnable {
                             .formatted(cluster, file.cluster()));
         }
         KeyPair keys = isNewKey ? CertificateAuthority.newKeyPair() : node.keys();
-        // A node with the CA's key adds its names itself, and an older server would refuse them.
-        Integer format = outline.formatVersion();
-        boolean needsNames =
-                file.isWitness()
-                        && (format == null
-                                || format >= NodeCredentials.WITNESS_WITHOUT_CA_KEY_FORMAT);
-        List<String> names = needsNames ? file.certificateNames() : List.of();
+        // A node with the CA's key adds its names itself.
+        List<String> names = file.isWitness() ? file.certificateNames() : List.of();
         node.write(
                 enrollment
                         .redeem(file.node(), file.apiHost(), keys, true, file.isWitness(), names)

@@ -38,7 +38,6 @@ import picocli.CommandLine.Option;
                     + " and the cluster's keys. The node that issued the token must be running."
         })
 public final class JoinCommand implements Runnable {
-    private static final int WITNESS_FORMAT = 3;
 
     @Mixin private Invocation invocation;
 
@@ -70,7 +69,7 @@ public final class JoinCommand implements Runnable {
     /** The token is used up only after this machine has passed the checks. */
     private static void joinSecure(
             NodeSetup setup, SetupOptions options, IdChoice choice, Enrollment enrollment) {
-        JoinOutline outline = supported(enrollment.outline(), options);
+        JoinOutline outline = supported(enrollment.outline());
         NodeSetup.Membership membership = choice.membership(outline);
         // An id that was chosen on purpose may have the key of an attempt that failed.
         boolean mayReplace =
@@ -118,7 +117,7 @@ public final class JoinCommand implements Runnable {
                         .filter(_ -> !options.isWitness)
                         .map(name -> readKeys(file.resolveSibling(name)));
         setup.run(
-                choice.membership(supported(outline(other, choice), options)),
+                choice.membership(supported(outline(other, choice))),
                 false,
                 keyFile -> {
                     if (keys.isPresent()) {
@@ -128,16 +127,10 @@ public final class JoinCommand implements Runnable {
                 });
     }
 
-    private static JoinOutline supported(JoinOutline outline, SetupOptions options) {
+    private static JoinOutline supported(JoinOutline outline) {
         Integer active = outline.formatVersion();
         if (active != null && !Build.CURRENT.supports(active)) {
             throw CliException.failed(Build.CURRENT.refusal(active));
-        }
-        if (active != null && options.isWitness && active < WITNESS_FORMAT) {
-            throw CliException.failed(
-                    "a witness needs format version "
-                            + WITNESS_FORMAT
-                            + "; run 'ashlar upgrade finalize' first");
         }
         return outline;
     }

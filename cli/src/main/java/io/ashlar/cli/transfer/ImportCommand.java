@@ -82,9 +82,6 @@ public final class ImportCommand implements Runnable {
                             + " they look like an image.")
     private @Nullable ImportFormat format;
 
-    @Option(names = "--plain", hidden = true)
-    private boolean plain;
-
     @Option(
             names = "--encrypted",
             negatable = true,
@@ -128,9 +125,6 @@ public final class ImportCommand implements Runnable {
         if (allDisks && (disk != null || size != null)) {
             throw connection.usage("--all-disks excludes --disk and --size; leave one out");
         }
-        if (plain && format != null) {
-            throw connection.usage("--plain means --format raw; leave one out");
-        }
         var typed =
                 new TypedCommand(spec.root().commandLine().getParseResult().originalArgs(), file);
         var wanted =
@@ -140,7 +134,7 @@ public final class ImportCommand implements Runnable {
                         bytes(),
                         resume,
                         encrypted,
-                        plain ? ImportFormat.raw : format,
+                        format,
                         zeroRest,
                         disk,
                         allDisks,

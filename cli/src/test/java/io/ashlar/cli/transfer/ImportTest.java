@@ -219,7 +219,7 @@ class ImportTest {
         }
         assertThat(cluster.changes).isEmpty();
         String file = files.resolve("disk").toString();
-        assertThat(cluster.ashlar("volume", "import", file, "v", "--plain")).isZero();
+        assertThat(cluster.ashlar("volume", "import", file, "v", "--format", "raw")).isZero();
         assertThat(cluster.imported).isEqualTo(disk);
     }
 

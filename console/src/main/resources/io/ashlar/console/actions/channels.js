@@ -55,8 +55,7 @@ export function addWebhook() {
     { value: "heartbeat", text: "Heartbeat: a request every minute, and no messages" },
   ];
   const fields = [textField("URL", "url"), selectField("Kind", "kind", kinds)];
-  // Slack has a field of its own, which needs no format version 4.
-  return addChannel("Add a webhook", fields, ({ kind }) => ({ kind, slack: kind === "slack" }));
+  return addChannel("Add a webhook", fields, ({ kind }) => ({ kind }));
 }
 
 /** @param {string} name */

@@ -91,7 +91,7 @@ export function editPool(pool) {
     submit: "Save",
     change: (values) => {
       const { replicas, inSyncMin, placementGroups, compression } = poolSettings(values);
-      // Unchanged numbers are left out, because setting them needs format version 2.
+      // Only changed settings are sent.
       const body = {
         compression,
         ...((replicas !== pool.replicas || inSyncMin !== minimum) && { replicas, inSyncMin }),

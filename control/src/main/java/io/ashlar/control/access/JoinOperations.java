@@ -11,7 +11,6 @@ import io.ashlar.control.core.LocalRaft;
 import io.ashlar.metadata.NodeAdmission;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.access.AdminRequest;
-import io.ashlar.metadata.cluster.NodeTraits;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.CredentialException;
@@ -64,7 +63,7 @@ public record JoinOperations(
                                         voters.contains(each.id())))
                         .toList(),
                 state.highestNodeId(),
-                format(secure, state).orElse(null),
+                state.isFounded() ? state.versions().active() : null,
                 Optional.ofNullable(tokens.isForWitness(hash) ? null : clusterKeys(secure))
                         .map(Secrets::hash)
                         .orElse(null));
@@ -93,7 +92,6 @@ public record JoinOperations(
                     "the join token is only for a witness",
                     "for a server, create one without --witness");
         }
-        boolean getsCaKey = !isWitness || witnessesNeedCaKey(secure, state);
         String clusterKeys = isWitness ? null : clusterKeys(secure);
         String id = tokens.check(hash).id();
         return tokens.use(
@@ -113,28 +111,9 @@ public record JoinOperations(
                     return new Schemas.Joined(
                             Pem.of(issued),
                             Pem.of(ca.certificate()),
-                            getsCaKey ? Pem.of(ca.key()) : "",
+                            isWitness ? "" : Pem.of(ca.key()),
                             clusterKeys);
                 });
-    }
-
-    /** Until the upgrade is finalized, any node may run a release in which it does. */
-    private boolean witnessesNeedCaKey(ApiSecurity secure, ControlState state) {
-        return format(secure, state)
-                .filter(active -> active < NodeCredentials.WITNESS_WITHOUT_CA_KEY_FORMAT)
-                .isPresent();
-    }
-
-    /**
-     * The active format version; empty in a new cluster. Without a leader, a node that has just
-     * started may not have applied its log, and then only its stored version shows that the cluster
-     * exists.
-     */
-    private Optional<Integer> format(ApiSecurity secure, ControlState state) {
-        int stored = secure.storedFormat().getAsInt();
-        return state.isFounded() || (!control.isInTouch() && stored >= NodeTraits.FORMAT_VERSION)
-                ? Optional.of(Math.max(state.versions().active(), stored))
-                : Optional.empty();
     }
 
     private static String joinTokenOf(Caller caller) {

@@ -7,11 +7,11 @@ import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Timestamps;
+import io.ashlar.control.legacy.TokenLineage;
 import io.ashlar.control.projects.ProjectOperations;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.access.ApiToken;
 import io.ashlar.metadata.access.Role;
-import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.security.Secrets;
@@ -49,9 +49,9 @@ public record TokenOperations(ControlAccess control, Optional<ApiSecurity> secur
         long expires = seconds == null ? 0 : now + lifetime(seconds, LIFETIME_MAX).toMillis();
         String secret = Secrets.newApiToken();
         ApiToken token = new ApiToken(name, role.get(), Secrets.hash(secret), now, expires);
-        Command issue =
-                new AccessCommand.IssueToken(token.withCreator(caller.token()), caller.tokenHash());
-        control.submit(isActive(issue) ? issue : new AccessCommand.CreateToken(token));
+        control.submit(
+                new AccessCommand.IssueToken(
+                        token.withCreator(caller.token()), caller.tokenHash()));
         if (control.newest().access().tokenWithHash(token.hash()).isEmpty()) {
             throw ControlException.conflict(
                     "done_before",
@@ -91,8 +91,7 @@ public record TokenOperations(ControlAccess control, Optional<ApiSecurity> secur
         if (control.current().access().tokens().containsKey(name)) {
             revokeUnrecordedDescendants(name, spared);
         }
-        control.submit(revocation(name, spared));
-        revokeUnrecordedDescendants(name, spared); // those that it has created meanwhile
+        control.submit(new AccessCommand.RevokeTokenTree(name, spared));
     }
 
     /**
@@ -108,7 +107,7 @@ public record TokenOperations(ControlAccess control, Optional<ApiSecurity> secur
                 return;
             }
             try {
-                control.submitPlain(revocation(left.getFirst(), spared));
+                control.submitPlain(new AccessCommand.RevokeTokenTree(left.getFirst(), spared));
             } catch (ControlException e) {
                 if (!e.is(
                         ControlException.Kind.NOT_FOUND)) { // Otherwise it was revoked concurrently
@@ -116,15 +115,6 @@ public record TokenOperations(ControlAccess control, Optional<ApiSecurity> secur
                 }
             }
         }
-    }
-
-    private Command revocation(String name, String spared) {
-        Command tree = new AccessCommand.RevokeTokenTree(name, spared);
-        return isActive(tree) ? tree : new AccessCommand.RevokeToken(name);
-    }
-
-    private boolean isActive(Command command) {
-        return command.formatVersion() <= control.newest().versions().active();
     }
 
     static Schemas.Token view(ApiToken token, @Nullable String creator) {

@@ -42,21 +42,10 @@ record Assignment(
         replace(status -> status.with(change));
     }
 
-    /**
-     * Whether the status can have a {@link BackupStatus.Ledger}; otherwise changes of it are
-     * dropped.
-     */
-    boolean hasLedger() {
-        return metadata.state().versions().active() >= 3;
-    }
-
     void replace(UnaryOperator<BackupStatus> change) {
         while (true) {
             BackupPolicy policy = policy();
             BackupStatus status = change.apply(policy.status());
-            if (!hasLedger()) {
-                status = status.with(next -> next.ledger(BackupStatus.Ledger.NONE));
-            }
             var outcome = new CompletableFuture<Outcome>();
             metadata.submit(
                     new BackupCommand.SetBackupStatus(name, policy.revision(), status),

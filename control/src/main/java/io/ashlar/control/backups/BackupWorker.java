@@ -151,16 +151,7 @@ final class BackupWorker implements Runnable {
                 lost.size(),
                 assignment.name());
         boolean isVerifying = assignment.kind() == BackupTask.Kind.VERIFY;
-        if (isVerifying && !assignment.hasLedger()) {
-            // A new series would forget the loss, so that is left to the next backup.
-            assignment.update(next -> {
-                PolicyStatuses.endTask(next);
-                next.damagedRuns(Findings.bounded(lost));
-                next.verification(new BackupStatus.Verification(false, "", context.env().millis()));
-            });
-        } else {
-            beginSeries(lost, !isVerifying && status.verification().isOpen());
-        }
+        beginSeries(lost, !isVerifying && status.verification().isOpen());
     }
 
     private void beginSeries(Set<Long> lostRuns, boolean isVerificationOpen) {
@@ -270,7 +261,6 @@ final class BackupWorker implements Runnable {
         long now = context.env().millis();
         SortedSet<Long> extra = policy.status().ledger().extraWithin(lock.delaySeconds(), now);
         if (lock.isClusterLocked()
-                && state.versions().active() >= 4
                 && policy.status()
                         .last()
                         .filter(last ->

@@ -110,10 +110,9 @@ public final class Cleanup {
             Manifest manifest = newest.get().manifest();
             SeriesContents contents = SeriesContents.of(series);
             Set<Long> surplus =
-                    writer.isPresent() && state.versions().active() >= 3
+                    writer.isPresent()
                             ? retention(state, writer.get()).surplus(manifest, contents, nowMillis)
-                            : Retention.expired(
-                                    manifest, writer.isPresent() ? Long.MAX_VALUE : nowMillis);
+                            : Retention.expired(manifest, nowMillis);
             Set<Long> dropped = series.pins().unpinned(surplus, nowMillis);
             dropped.removeAll(restoredRuns(state, series.id()));
             dropped.remove(manifest.run());
@@ -170,12 +169,6 @@ public final class Cleanup {
      */
     public Schemas.BackupCleanup deleteBackup(String name, boolean isForced) {
         ControlState state = control.current();
-        if (state.versions().active() < 3) {
-            throw ControlException.conflict(
-                    "format_version",
-                    "deleting a single backup needs format version 3",
-                    "upgrade all nodes, then run 'ashlar upgrade finalize'");
-        }
         Backup.Id id = Backup.Id.parse(name).orElse(null);
         if (id == null) {
             throw ControlException.invalid(

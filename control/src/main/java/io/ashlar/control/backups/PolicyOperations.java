@@ -76,7 +76,7 @@ public record PolicyOperations(ControlAccess control) {
             control.submit(
                     new BackupCommand.SetBackupPolicy(
                             name, volumes.added(), settings, series, now));
-        } else if (state.versions().active() >= 6) {
+        } else if (state.versions().isFormat6()) {
             control.submit(
                     new BackupCommand.AmendBackupPolicy(
                             name, volumes.added(), volumes.removed(), settings, series, now));

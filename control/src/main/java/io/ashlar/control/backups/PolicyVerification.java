@@ -45,14 +45,12 @@ record PolicyVerification(
             Findings.record(next, after);
             next.isRequested(next.isRequested() || after.needsRepair());
         });
-        if (assignment.hasLedger()) {
-            for (UUID id : repository.catalog().related(series.id(), newest, LISTING_PATIENCE)) {
-                String prefix = Backup.id(id) + "/";
-                if (!isInFormerSeries
-                        || begun.cursor().startsWith(prefix)
-                        || begun.cursor().compareTo(prefix) < 0) {
-                    verifyFormer(repository.series(id), prefix);
-                }
+        for (UUID id : repository.catalog().related(series.id(), newest, LISTING_PATIENCE)) {
+            String prefix = Backup.id(id) + "/";
+            if (!isInFormerSeries
+                    || begun.cursor().startsWith(prefix)
+                    || begun.cursor().compareTo(prefix) < 0) {
+                verifyFormer(repository.series(id), prefix);
             }
         }
         SortedSet<String> stillLost =

@@ -1,6 +1,5 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.api.Schemas;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.ErasureCode;
 import io.ashlar.control.checks.HealthChecks.Raised;
@@ -105,15 +104,11 @@ public record CodingChecks(ClusterSurvey survey, Raised raised) {
 
     private void checkSpace(Pool pool) {
         ErasureCode code = pool.coding().code().orElse(null);
-        // Until then, primaries know only the free percentage of a member's fullest device.
-        boolean goesByPercent = code == null && survey.state().versions().active() < 4;
         Set<DeviceId> low =
                 survey.answers().values().stream()
                         .flatMap(answer -> answer.devices().stream())
                         .filter(device -> device.failure() == null)
-                        .filter(device ->
-                                Boolean.FALSE.equals(device.hasHeadroom())
-                                        || (goesByPercent && isLow(device)))
+                        .filter(device -> Boolean.FALSE.equals(device.hasHeadroom()))
                         .map(device -> new DeviceId(device.id()))
                         .collect(Collectors.toSet());
         long domains =
@@ -129,8 +124,7 @@ public record CodingChecks(ClusterSurvey survey, Raised raised) {
                     "pool %s: code %s needs free space in %s failure domains, and %s have some"
                             .formatted(pool.name(), code, code.width(), domains),
                     "add disks to the full nodes, delete data, or change the code with 'ashlar pool set --code'");
-        } else if (code == null
-                && (goesByPercent ? !low.isEmpty() : hasReplicaOn(pool, low, survey))) {
+        } else if (code == null && hasReplicaOn(pool, low, survey)) {
             raised.add(
                     HealthCode.ENCODING_BLOCKED,
                     "pool/" + pool.name(),
@@ -144,15 +138,5 @@ public record CodingChecks(ClusterSurvey survey, Raised raised) {
         return survey.state().groupsOf(pool.id()).stream()
                 .flatMap(group -> group.members().values().stream())
                 .anyMatch(member -> devices.contains(member.device()));
-    }
-
-    private static boolean isLow(Schemas.Device device) {
-        Long size = device.sizeBytes();
-        Long capacity = device.capacityBytes();
-        Long used = device.usedBytes();
-        return size != null
-                && capacity != null
-                && used != null
-                && 100 * (capacity - used) < PoolCoding.LOW_SPACE_PERCENT * size;
     }
 }

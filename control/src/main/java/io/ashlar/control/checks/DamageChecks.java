@@ -96,7 +96,7 @@ record DamageChecks(ClusterSurvey survey, Raised raised) {
         return byName;
     }
 
-    /** Adds the scrubs' findings that are not recorded, as before format version 4. */
+    /** Adds the scrubs' findings that the control state does not record. */
     private static void addScrubbed(ClusterSurvey survey, SortedMap<String, List<Range>> byName) {
         for (Schemas.Local answer : survey.answers().values()) {
             Schemas.NodeScrub scrub = answer.scrub();

@@ -159,7 +159,6 @@ public final class DiskChecks {
                                 working.size() > 1 ? ", also for its other devices" : "");
     }
 
-    /** Nodes of release 0.5.0 report only the figures. */
     private static Optional<String> heat(Schemas.Disk disk) {
         Long celsius = disk.temperatureCelsius();
         Long limit = disk.temperatureLimitCelsius();

@@ -39,12 +39,10 @@ public final class MirrorGaps {
 
     public static List<Condition> of(ControlState state, Mirror mirror) {
         var gaps = new MirrorGaps(state, mirror);
-        if (MirrorQueries.hasExtras(state)) {
-            gaps.checkNames();
-            gaps.checkVolumes();
-            gaps.checkSnapshotsAndPeer();
-            gaps.checkPolicies();
-        }
+        gaps.checkNames();
+        gaps.checkVolumes();
+        gaps.checkSnapshotsAndPeer();
+        gaps.checkPolicies();
         return gaps.found;
     }
 
@@ -89,7 +87,7 @@ public final class MirrorGaps {
                                     + mirror.peer()
                                     + ", volume "
                                     + PrintableText.some(pairs, NAMED_MAX),
-                            "on the destination, rename or delete other volumes that use the source's names, and check the projects' quotas; if either cluster uses format version 2, rename the copies manually"));
+                            "on the destination, rename or delete other volumes that use the source's names, and check the projects' quotas"));
         }
     }
 

@@ -215,9 +215,7 @@ public record SnapshotContents(
         return extents.page(page.end());
     }
 
-    /**
-     * The stored data that one page of a volume reads. Before format version 5 it includes zeros.
-     */
+    /** The stored data that one page of a volume reads. */
     public Schemas.SpacePart usedSpace(String volume, long offset) {
         ControlState state = control.current();
         VolumeRecord record = Lookup.volume(state, volume);
@@ -230,31 +228,22 @@ public record SnapshotContents(
     }
 
     private Schemas.SpacePart usedSpace(ControlState state, VolumeRecord record, long offset) {
-        Found now = new Found(record, record.layer(), record.bytes());
-        return space(
-                state,
-                now,
-                offset,
-                (pg, chunk, count) ->
-                        state.versions().active() >= 5
-                                ? new PgRequest.ListOwn(pg, now.chunk(chunk), count)
-                                : new PgRequest.ListChanges(
-                                        pg, now.chunk(chunk), count, Optional.empty()));
+        return space(state, new Found(record, record.layer(), record.bytes()), offset);
     }
 
     /** Space that only this snapshot references, in one page of the volume. */
     public Schemas.SpacePart ownSpace(String volume, String name, long offset) {
         ControlState state = control.current();
-        Found found = find(state, volume, name);
-        return space(
-                state,
-                found,
-                offset,
-                (pg, chunk, count) -> new PgRequest.ListOwn(pg, found.chunk(chunk), count));
+        return space(state, find(state, volume, name), offset);
     }
 
-    private Schemas.SpacePart space(ControlState state, Found found, long offset, Query question) {
-        Page page = scan(state, found, Lookup.offset(offset, found.bytes()), question);
+    private Schemas.SpacePart space(ControlState state, Found found, long offset) {
+        Page page =
+                scan(
+                        state,
+                        found,
+                        Lookup.offset(offset, found.bytes()),
+                        (pg, chunk, count) -> new PgRequest.ListOwn(pg, found.chunk(chunk), count));
         long blocks =
                 page.chunks().values().stream().mapToLong(it -> it.data().cardinality()).sum();
         return new Schemas.SpacePart(

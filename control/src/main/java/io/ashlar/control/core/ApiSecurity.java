@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.IntSupplier;
 
 /**
  * The credentials of a secure node's API.
@@ -19,8 +18,6 @@ import java.util.function.IntSupplier;
  * @param firstVoters those of the node's configuration, for a joining node
  * @param address of this node's API
  * @param isJoinLocalOnly whether only the local token can create join tokens
- * @param storedFormat the highest format version that this node has seen active. Its view of the
- *     control state can be older while it has no leader
  */
 public record ApiSecurity(
         NodeCredentials credentials,
@@ -30,8 +27,7 @@ public record ApiSecurity(
         List<Voter> firstVoters,
         Optional<Path> keyFile,
         HostPort address,
-        boolean isJoinLocalOnly,
-        IntSupplier storedFormat) {
+        boolean isJoinLocalOnly) {
     public String caFingerprint() {
         return ClusterTrust.fingerprint(credentials.ca());
     }

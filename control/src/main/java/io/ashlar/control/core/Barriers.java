@@ -24,7 +24,6 @@ public record Barriers(ControlAccess control, VolumeSnapshots snapshots) {
             return control.newest();
         }
         control.checkProtection(List.of(command.apply(accessEpochs)));
-        control.checkLimits(command.apply(accessEpochs));
         List<VolumeId> ids = of.stream().map(VolumeRecord::id).toList();
         return after(
                 control.submitted((asked, done) ->

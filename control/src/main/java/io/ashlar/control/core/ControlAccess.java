@@ -124,11 +124,9 @@ public final class ControlAccess {
         change.ifPresent(request -> request.authorize(client.state(), command));
         checkProtection(List.of(command));
         if (change.isPresent() && change.get().isDryRun()) {
-            checkLimits(command);
             return applied(change.get().applyDryRun(client.state(), conditions().apply(command)));
         }
         change.ifPresent(ChangeRequest::checkTime);
-        checkLimits(command);
         Outcome outcome = outcomeOf(asStep().apply(command));
         if (isDelayed(outcome) && change.isPresent()) {
             throw delay(change.get(), conditions().apply(command));
@@ -140,7 +138,6 @@ public final class ControlAccess {
 
     /** Throws the {@link ControlException} that {@link #submit} would, and changes nothing. */
     public void check(Command command) {
-        checkLimits(command);
         ControlState state = unfiltered();
         Outcome outcome =
                 ControlStateMachine.apply(state, state.index() + 1, conditions().apply(command))
@@ -166,18 +163,6 @@ public final class ControlAccess {
         }
     }
 
-    /**
-     * Refuses a command that would exceed a limit which the state machine checks only from format
-     * version 3 on. {@link #submit} calls it.
-     */
-    public void checkLimits(Command command) {
-        Command step = (ChangeRequest.isCurrentDryRun() ? conditions() : asStep()).apply(command);
-        ControlStateMachine.refusalBeforeFinalize(unfiltered(), step)
-                .ifPresent(rejected -> {
-                    throw ControlException.of(rejected);
-                });
-    }
-
     /** Like {@link #submit}, but not as a step of the current request. */
     public Outcome.Applied submitPlain(Command command) {
         return send(
@@ -199,7 +184,7 @@ public final class ControlAccess {
         boolean keepsMappings = KEEPS_MAPPINGS.orElse(false);
         // Before format version 6, no change is refused for a view.
         ViewPolicy policy =
-                client.state().versions().active() >= 6
+                client.state().versions().isFormat6()
                         ? VIEW_POLICY.orElse(ViewPolicy.REFUSE)
                         : ViewPolicy.REFUSE;
         return change -> {

@@ -43,7 +43,6 @@ public record Labels(SortedMap<String, String> set, SortedSet<String> removed) {
         return all;
     }
 
-    /** Without labels, the command stays one that format version 1 accepts. */
     public Command applyTo(Command creation) {
         return set.isEmpty() ? creation : new SnapshotCommand.CreateLabeled(creation, set);
     }

@@ -24,7 +24,6 @@ import java.util.function.Predicate;
 public record EventRecorder(ControlAccess control, ClusterOperations cluster) {
 
     private static final Duration PERIOD = Duration.ofSeconds(10);
-    private static final int FORMAT_VERSION = 2;
 
     /** So that a condition of every volume leaves room for a lost node. */
     private static final int OPEN_PER_CODE_MAX = 24;
@@ -36,7 +35,7 @@ public record EventRecorder(ControlAccess control, ClusterOperations cluster) {
     /** Submits a command only if a condition has begun or ended. */
     public void record() {
         ControlState state = control.newest();
-        if (!state.isFounded() || state.versions().active() < FORMAT_VERSION) {
+        if (!state.isFounded()) {
             return;
         }
         ClusterSurvey survey = cluster.survey(state);

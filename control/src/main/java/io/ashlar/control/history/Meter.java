@@ -70,7 +70,7 @@ final class Meter {
             Map<NodeId, Schemas.Local> reports) {
         Map<Long, double[]> work = new HashMap<>();
         Set<NodeId> measured = new HashSet<>();
-        // Owners of earlier releases drop the counters of a deleted volume at once.
+        // An owner keeps the counters of deleted volumes only for a while, and not all of many.
         Set<Long> dropped = new HashSet<>();
         readings.keySet().retainAll(state.nodes().keySet());
         counts.forEach((node, answer) -> {

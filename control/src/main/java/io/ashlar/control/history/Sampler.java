@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the whole cluster at the start of each minute, on the servers that are voters. So the
- * history has several copies in different failure domains, outside the Raft log. It uses only
- * requests that earlier releases answer too.
+ * history has several copies in different failure domains, outside the Raft log.
  */
 public final class Sampler {
     private static final long MINUTE_MILLIS = 60_000;

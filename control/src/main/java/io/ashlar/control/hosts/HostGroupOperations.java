@@ -63,7 +63,7 @@ public record HostGroupOperations(ControlAccess control, Unmapping unmapping, Ma
     private List<String> heldLuns(String name, String host) {
         ControlState state = control.unfiltered();
         HostGroup group = state.hostGroups().get(ProjectContext.qualified(name));
-        if (group == null || group.hosts().contains(host) || state.versions().active() >= 6) {
+        if (group == null || group.hosts().contains(host) || state.versions().isFormat6()) {
             return List.of();
         }
         return group.volumes().entrySet().stream()

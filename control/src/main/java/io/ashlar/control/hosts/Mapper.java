@@ -9,7 +9,6 @@ import io.ashlar.control.views.ClusterViews;
 import io.ashlar.control.volumes.Unmapping;
 import io.ashlar.control.volumes.VolumeOperations;
 import io.ashlar.metadata.hosts.HostCommand;
-import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.hosts.MappingBook;
 import io.ashlar.metadata.hosts.MappingMode;
 import io.ashlar.metadata.hosts.MappingTarget;
@@ -39,7 +38,7 @@ public record Mapper(ControlAccess control, Unmapping unmapping, VolumeOperation
                                 mapping,
                                 Lookup.snapshot(volume, name.substring(separator + 1)).layer(),
                                 volumes.owner(state, volume.pool()))
-                        : compatible(mapping, state);
+                        : mapping;
         long lun = control.submit(command).value();
         MappingMode mode = mapping.mode();
         if (!isSnapshot && !mode.equals(MappingMode.DEFAULT)) {
@@ -74,24 +73,5 @@ public record Mapper(ControlAccess control, Unmapping unmapping, VolumeOperation
                 lun,
                 new MappingMode(isReadOnly, Boolean.TRUE.equals(request.exclusive())),
                 avoidsReuse);
-    }
-
-    /**
-     * Until the upgrade is finalized, a mapping without options uses the commands of format version
-     * 1.
-     */
-    private static Command compatible(HostCommand.MapWithMode mapping, ControlState state) {
-        if (mapping.formatVersion() <= state.versions().active()
-                || mapping.avoidsFreedLuns()
-                || !mapping.mode().equals(MappingMode.DEFAULT)) {
-            return mapping;
-        }
-        String name = mapping.target().name();
-        return switch (mapping.target().kind()) {
-            case HOST ->
-                    new HostCommand.MapVolume(new Mapping(name, mapping.volume(), mapping.lun()));
-            case GROUP -> new HostCommand.MapVolumeToGroup(name, mapping.volume(), mapping.lun());
-            case ANY_HOST -> new HostCommand.MapToEveryHost(mapping.volume(), mapping.lun());
-        };
     }
 }

@@ -14,7 +14,6 @@ import io.ashlar.metadata.mirrors.MirrorCommand;
 import io.ashlar.metadata.mirrors.MirrorPeer;
 import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.MirrorQueries;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -52,38 +51,15 @@ record MirrorDefinitions(ControlAccess control, MirrorServices services) {
                         command.pool(),
                         PeerReports.volumes(state, command.volumes()),
                         true,
-                        null));
-        boolean hasSnapshots = Boolean.TRUE.equals(request.snapshots());
-        if (hasSnapshots) {
-            checkSnapshots(state, peer, command.id(), name, command.pool());
-        }
+                        true));
         control.submit(command);
-        if (hasSnapshots) {
+        if (Boolean.TRUE.equals(request.snapshots())) {
             control.submit(
                     new MirrorCommand.ChangeMirror(
                             command.id(),
                             0,
                             Collections.emptySortedMap(),
                             new MirrorChange.SetSnapshots(true)));
-        }
-    }
-
-    /** An older peer refuses the field that it does not know. */
-    private void checkSnapshots(
-            ControlState state, String peer, UUID mirror, String name, String pool) {
-        String problem = "mirroring snapshots needs format version 3 on both clusters";
-        String remedy = "upgrade them, and run 'ashlar upgrade finalize'";
-        if (!MirrorQueries.hasExtras(state)) {
-            throw ControlException.conflict("format_version", problem, remedy);
-        }
-        PeerClient client = services.peers().of(peer);
-        client.offer(mirror, new Schemas.PeerOffer(name, pool, List.of(), true, null));
-        try {
-            client.offer(mirror, new Schemas.PeerOffer(name, pool, List.of(), true, true));
-        } catch (ControlException e) {
-            throw e.failure().code().equals(PeerClient.REFUSED)
-                    ? ControlException.conflict("format_version", problem, remedy)
-                    : e;
         }
     }
 
@@ -123,9 +99,6 @@ record MirrorDefinitions(ControlAccess control, MirrorServices services) {
             poolChange(mirror, request.pool()).ifPresent(changes::add);
         }
         if (changesSnapshots) {
-            if (hasSnapshots) {
-                checkSnapshots(state, mirror.peer(), mirror.id(), mirror.name(), peerPool);
-            }
             changes.add(new MirrorChange.SetSnapshots(hasSnapshots));
         }
         SortedMap<VolumeId, UUID> volumes =
@@ -146,7 +119,7 @@ record MirrorDefinitions(ControlAccess control, MirrorServices services) {
                             peerPool,
                             PeerReports.volumes(state, added),
                             true,
-                            null));
+                            true));
         }
         changes.forEach(change -> services.commands().submit(mirror, 0, change));
     }
@@ -162,11 +135,6 @@ record MirrorDefinitions(ControlAccess control, MirrorServices services) {
                 mirror.offeredPool().isPresent()
                         ? mirror.offeredPool().get()
                         : services.peers().of(mirror.peer()).report(mirror.id()).pool();
-        require(
-                present != null,
-                mirror,
-                "the peer's release does not report the pool of its copies",
-                "leave out --pool");
         require(
                 pool.equals(present),
                 mirror,

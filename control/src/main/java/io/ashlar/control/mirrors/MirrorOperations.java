@@ -11,7 +11,6 @@ import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.state.ControlState;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** Operators' requests about mirrors. */
@@ -141,16 +140,6 @@ public record MirrorOperations(ControlAccess control, MirrorServices services) {
                 mirror,
                 "the peer reports a failure",
                 "look at 'ashlar mirror status'");
-        // Otherwise the final point carries the names.
-        Optional<String> crossed =
-                own.extras() != null && peer.extras() != null
-                        ? Optional.empty()
-                        : PeerReports.crossedName(own, peer);
-        require(
-                crossed.isEmpty(),
-                mirror,
-                "the peer's volume " + crossed.orElse("") + " is the copy of another volume",
-                "rename the copies there to match");
         Schemas.PeerPoint newest = peer.points().isEmpty() ? null : peer.points().getLast();
         boolean hasAll =
                 newest != null

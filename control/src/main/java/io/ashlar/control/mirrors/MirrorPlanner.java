@@ -85,8 +85,8 @@ record MirrorPlanner(
         if (mirror.offeredPool().isPresent() || !common.equals(mirror.acknowledged())) {
             return new Change(new MirrorChange.Acknowledge(common));
         }
-        PeerExtras extras = own.extras() == null ? null : peer.extras();
-        if (extras != null && extras.receiving() != null && hasPassedOver(extras.receiving())) {
+        PeerExtras extras = peer.extras();
+        if (extras.receiving() != null && hasPassedOver(extras.receiving())) {
             return new Change(new MirrorChange.Supersede(extras.receiving()));
         }
         if (mirror.role() == Role.DEMOTED) {
@@ -94,12 +94,11 @@ record MirrorPlanner(
                     ? new Change(new MirrorChange.Release())
                     : Plain.WAIT;
         }
-        boolean isStalled = extras != null && extras.stalled();
         boolean isDue =
                 mirror.newest()
                         .map(point ->
                                 isSuperseded(point, nowMillis)
-                                        || (isStalled
+                                        || (extras.stalled()
                                                 && isReceiving(point)
                                                 && isOld(point, nowMillis)))
                         .orElse(true);
@@ -118,7 +117,7 @@ record MirrorPlanner(
     }
 
     private boolean isReceiving(MirrorPoint point) {
-        return peer.extras() != null && point.id().equals(peer.extras().receiving());
+        return point.id().equals(peer.extras().receiving());
     }
 
     private boolean isOld(MirrorPoint point, long nowMillis) {
@@ -138,8 +137,7 @@ record MirrorPlanner(
         if (!settings.equals(mirror.settings())) {
             return new Change(new MirrorChange.Configure(settings));
         }
-        boolean hasSnapshots =
-                own.extras() != null && peer.extras() != null && peer.extras().snapshots();
+        boolean hasSnapshots = peer.extras().snapshots();
         if (hasSnapshots != mirror.extras().hasSnapshots()) {
             return new Change(new MirrorChange.SetSnapshots(hasSnapshots));
         }

@@ -12,7 +12,6 @@ import io.ashlar.metadata.mirrors.MirrorChange;
 import io.ashlar.metadata.mirrors.MirrorObservations;
 import io.ashlar.metadata.mirrors.MirrorSnapshot;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.MirrorQueries;
 import java.time.Duration;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -104,7 +103,7 @@ public final class MirrorWorker {
 
     /** Returns whether there may be more to do at once. */
     private boolean step(ControlState state, Mirror mirror) throws InterruptedException {
-        if (observe(state, mirror, withNoPointSince(mirror))) {
+        if (observe(mirror, withNoPointSince(mirror))) {
             return true;
         }
         PeerReport peer = fetchReport(state, mirror);
@@ -112,7 +111,7 @@ public final class MirrorWorker {
                 mirror.extras().hasSnapshots() && !mirror.role().sends()
                         ? failures.snapshotError()
                         : "";
-        if (observe(state, mirror, Observer.of(state, mirror, peer, snapshotError))) {
+        if (observe(mirror, Observer.of(state, mirror, peer, snapshotError))) {
             return true;
         }
         details.retain(mirror.volumes().values());
@@ -129,7 +128,7 @@ public final class MirrorWorker {
         try {
             change = execute(state, mirror, peer, step);
         } catch (RuntimeException | Error e) {
-            if (work.isPresent() && givesUp(state, mirror, work.get(), peer, e)) {
+            if (work.isPresent() && givesUp(mirror, work.get(), peer, e)) {
                 return true;
             }
             throw e;
@@ -164,9 +163,8 @@ public final class MirrorWorker {
     }
 
     /** Returns whether it has changed the mirror. */
-    private boolean observe(ControlState state, Mirror mirror, MirrorObservations observed) {
-        boolean isNew =
-                MirrorQueries.hasExtras(state) && !observed.equals(mirror.extras().observed());
+    private boolean observe(Mirror mirror, MirrorObservations observed) {
+        boolean isNew = !observed.equals(mirror.extras().observed());
         if (isNew) {
             services.commands()
                     .submit(mirror, mirror.revision(), new MirrorChange.Observe(observed));
@@ -205,8 +203,7 @@ public final class MirrorWorker {
         return mirror.transfer().isPresent()
                 && (change instanceof MirrorChange.Progress progress
                         ? progress.done().equals(mirror.transfer().get().done())
-                        : change instanceof MirrorChange.Begin
-                                || change instanceof MirrorChange.BeginWith);
+                        : change instanceof MirrorChange.BeginWith);
     }
 
     private static Optional<Work> workOf(Mirror mirror, MirrorPlanner.Step step) {
@@ -232,17 +229,14 @@ public final class MirrorWorker {
      * Returns whether the work is about snapshots and is now skipped, so that points are still
      * transferred.
      */
-    private boolean givesUp(
-            ControlState state, Mirror mirror, Work work, PeerReport peer, Throwable cause) {
+    private boolean givesUp(Mirror mirror, Work work, PeerReport peer, Throwable cause) {
         Schemas.Failure failure = failureOf(cause);
         if (failure.code().equals(PeerClient.UNREACHABLE)) {
             return false;
         }
         failures.onFailure();
         if (work.snapshots().isEmpty()) {
-            if (failures.wantsNewerPoint()
-                    && MirrorQueries.hasExtras(state)
-                    && !mirror.extras().isStalled()) {
+            if (failures.wantsNewerPoint() && !mirror.extras().isStalled()) {
                 services.commands().submit(mirror, 0, new MirrorChange.Stall(work.id()));
             }
             return false;

@@ -25,11 +25,11 @@ final class Observer {
         PeerExtras extras = peer.extras();
         return new MirrorObservations(
                 mirror.extras().observed().noPointSinceMillis(),
-                volumes(mirror, extras == null ? List.of() : extras.backedUp()),
-                volumes(mirror, extras == null ? List.of() : extras.scheduled()),
+                volumes(mirror, extras.backedUp()),
+                volumes(mirror, extras.scheduled()),
                 namesOnPeer(state, mirror, peer),
                 snapshotError,
-                extras == null ? "" : PeerClient.printable(extras.warning()));
+                PeerClient.printable(extras.warning()));
     }
 
     private static SortedSet<VolumeId> volumes(Mirror mirror, List<UUID> keys) {
@@ -42,7 +42,6 @@ final class Observer {
     private static SortedMap<VolumeId, String> namesOnPeer(
             ControlState state, Mirror mirror, PeerReport peer) {
         SortedMap<VolumeId, MirrorAttributes> atPoint = mirror.extras().attributes();
-        boolean areMirrored = peer.extras() != null;
         boolean hasArrived =
                 mirror.role().sends()
                         && PeerReports.role(peer) == Mirror.Role.DESTINATION
@@ -50,14 +49,14 @@ final class Observer {
                         && mirror.newest()
                                 .filter(point -> point.id().equals(peer.points().getLast().id()))
                                 .isPresent();
-        if (areMirrored && !hasArrived) {
+        if (!hasArrived) {
             return mirror.extras().observed().namesOnPeer(); // a destination's rules set them
         }
         SortedMap<VolumeId, String> names = new TreeMap<>();
         for (PeerVolume volume : peer.volumes()) {
             mirror.volume(volume.key())
                     .ifPresent(id -> {
-                        MirrorAttributes sent = areMirrored ? atPoint.get(id) : null;
+                        MirrorAttributes sent = atPoint.get(id);
                         String expected = sent == null ? state.volume(id).name() : sent.name();
                         if (!expected.equals(volume.name())
                                 && Projects.isWellFormed(volume.name())) {

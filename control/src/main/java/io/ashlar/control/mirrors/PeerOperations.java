@@ -76,11 +76,6 @@ public record PeerOperations(ControlAccess control, MirrorServices services) {
             if (known.isEmpty()) {
                 control.check(create);
             }
-            if (Boolean.TRUE.equals(offer.snapshots())
-                    && !MirrorQueries.hasExtras(control.newest())) {
-                throw ControlException.invalid(
-                        "it cannot receive snapshots", "run 'ashlar upgrade finalize' there");
-            }
             services.commands()
                     .checkCopies(
                             offer.volumes(),

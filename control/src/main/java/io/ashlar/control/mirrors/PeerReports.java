@@ -44,7 +44,7 @@ public final class PeerReports {
                 !mirror.verification().mismatch().isEmpty(),
                 mirror.problems().error(),
                 mirror.pool(),
-                MirrorQueries.hasExtras(state) ? extras(state, mirror) : null);
+                extras(state, mirror));
     }
 
     private static PeerExtras extras(ControlState state, Mirror mirror) {
@@ -159,17 +159,5 @@ public final class PeerReports {
                                             || side.points().getLast().abandoned()
                                             || hasNewest(source, side));
                 };
-    }
-
-    /** A name that the two sides use for different volumes of the mirror. */
-    public static Optional<String> crossedName(PeerReport one, PeerReport other) {
-        return one.volumes().stream()
-                .filter(volume ->
-                        other.volumes().stream()
-                                .anyMatch(each ->
-                                        each.name().equals(volume.name())
-                                                && !each.key().equals(volume.key())))
-                .map(PeerVolume::name)
-                .findFirst();
     }
 }

@@ -26,7 +26,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what a destination receives next: the users' snapshots that it lacks, oldest first, and
@@ -42,9 +41,7 @@ final class TransferPlanner {
     private final PeerPoint target;
     private final Optional<PeerPoint> common;
     private final Map<VolumeId, SnapshotComparison> comparisons = new HashMap<>();
-
-    /** Null unless both clusters have format version 3. */
-    private final @Nullable PeerExtras extras;
+    private final PeerExtras extras;
 
     TransferPlanner(
             ControlState state,
@@ -61,7 +58,7 @@ final class TransferPlanner {
         this.failures = failures;
         target = peer.points().getLast();
         common = PeerReports.common(peer, own);
-        extras = own.extras() == null ? null : peer.extras();
+        extras = peer.extras();
     }
 
     MirrorPlanner.Step next(UUID stream) {
@@ -140,7 +137,7 @@ final class TransferPlanner {
 
     /** Empty unless snapshots are mirrored. */
     private Optional<List<PeerSnapshot>> listing(UUID key) {
-        return Optional.ofNullable(extras == null ? null : extras.snapshotDigests().get(key))
+        return Optional.ofNullable(extras.snapshotDigests().get(key))
                 .map(digest -> details.snapshots(key, digest));
     }
 
@@ -155,14 +152,10 @@ final class TransferPlanner {
         return Objects.requireNonNull(mirror.volumes().get(id));
     }
 
-    private boolean isDescribed() {
-        return extras != null && extras.described();
-    }
-
     /** The point gives the copy its name, and until then another volume may have it. */
     private PeerVolume withFreeName(PeerVolume volume) {
         Predicate<String> isTaken = name -> state.volumeNamed(name).isPresent();
-        return isDescribed() && isTaken.test(volume.name())
+        return extras.described() && isTaken.test(volume.name())
                 ? new PeerVolume(
                         volume.key(),
                         MirrorAttributes.substitute(volume.name(), isTaken),
@@ -174,11 +167,9 @@ final class TransferPlanner {
 
     /** The source's layer of a volume in a point; 0 if it is not known. */
     private long layerOf(PeerPoint point, VolumeId id) {
-        return extras == null
-                ? 0
-                : extras.layers()
-                        .getOrDefault(point.id(), Collections.emptySortedMap())
-                        .getOrDefault(key(id), 0L);
+        return extras.layers()
+                .getOrDefault(point.id(), Collections.emptySortedMap())
+                .getOrDefault(key(id), 0L);
     }
 
     private Optional<MirrorChange> snapshotStep(VolumeId id, UUID stream) {
@@ -202,7 +193,7 @@ final class TransferPlanner {
     private MirrorChange beginPoint(SortedMap<VolumeId, Long> sizes, UUID stream) {
         SortedMap<VolumeId, MirrorAttributes> attributes = new TreeMap<>();
         for (PeerAttributes each :
-                isDescribed() ? details.attributes(target.id()) : List.<PeerAttributes>of()) {
+                extras.described() ? details.attributes(target.id()) : List.<PeerAttributes>of()) {
             var limits = new QosLimits(each.iops(), each.bytesPerSecond(), each.burstSeconds());
             mirror.volume(each.key())
                     .filter(sizes::containsKey)
@@ -247,10 +238,7 @@ final class TransferPlanner {
                                 Mirror.Cursor.START),
                         sizes,
                         incremental);
-        return extras == null
-                ? begin
-                : new MirrorChange.BeginWith(
-                        begin,
-                        new MirrorIncoming(attributes, snapshot.map(UserSnapshots::record), bases));
+        return new MirrorChange.BeginWith(
+                begin, new MirrorIncoming(attributes, snapshot.map(UserSnapshots::record), bases));
     }
 }

@@ -35,12 +35,6 @@ public record ChannelOperations(ControlAccess control, KeyOperations keys, Couri
 
     public Schemas.Channel set(String name, Schemas.SetChannel request) {
         var destination = new Destination(request);
-        if (destination.needsVersionFour() && control.current().versions().active() < 4) {
-            throw ControlException.conflict(
-                    "format_version",
-                    "this kind of channel needs format version 4",
-                    "upgrade all nodes, then run 'ashlar upgrade finalize'");
-        }
         Optional<NotificationChannel> former =
                 Optional.ofNullable(control.current().administration().channels().get(name));
         long millis =

@@ -13,7 +13,6 @@ import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
@@ -178,13 +177,6 @@ record Destination(Schemas.SetChannel settings) {
 
     boolean usesOauth() {
         return usesOauth(settings);
-    }
-
-    /** Whether nodes that know only format version 3 would misread it. */
-    boolean needsVersionFour() {
-        return usesOauth()
-                || !Set.of(Kind.MAIL, Kind.JSON, Kind.SLACK).contains(kind())
-                || (kind() == Kind.SLACK && !Boolean.TRUE.equals(settings.slack()));
     }
 
     List<String> recipients() {

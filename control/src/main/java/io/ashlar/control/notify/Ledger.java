@@ -24,11 +24,8 @@ import java.util.stream.Stream;
  * <pre>
  * pending (no beginning) ─► open ─► closed (kept for a day, to detect flapping)
  * </pre>
- *
- * @param hasHistory false before format version 4: an older leader treats every entry as open
  */
-record Ledger(List<ClusterEvent> entries, boolean hasHistory) {
-    static final int HISTORY_FORMAT = 4;
+record Ledger(List<ClusterEvent> entries) {
     private static final long HISTORY_MILLIS = TimeUnit.DAYS.toMillis(1);
     private static final int CLOSED_MAX = 256;
     private static final long QUIET_MILLIS = TimeUnit.MINUTES.toMillis(1);
@@ -36,9 +33,7 @@ record Ledger(List<ClusterEvent> entries, boolean hasHistory) {
 
     static Ledger of(ControlState state, String channel) {
         NotificationChannel found = state.administration().channels().get(channel);
-        return new Ledger(
-                found == null ? List.of() : found.announced(),
-                state.versions().active() >= HISTORY_FORMAT);
+        return new Ledger(found == null ? List.of() : found.announced());
     }
 
     static boolean isQuorumLoss(ClusterEvent entry) {
@@ -89,9 +84,7 @@ record Ledger(List<ClusterEvent> entries, boolean hasHistory) {
     }
 
     Ledger withPending(Collection<ClusterEvent> pending) {
-        return hasHistory
-                ? with(entries.stream().filter(entry -> entry.beganMillis() != 0), pending.stream())
-                : this;
+        return with(entries.stream().filter(entry -> entry.beganMillis() != 0), pending.stream());
     }
 
     /** Adds a message that was sent without a leader. It ends an earlier one that it repeats. */
@@ -133,7 +126,7 @@ record Ledger(List<ClusterEvent> entries, boolean hasHistory) {
         boolean endsOutage = resolved.stream().anyMatch(entry -> Causes.isOutage(entry.code()));
         Stream<ClusterEvent> closing =
                 resolved.stream()
-                        .filter(entry -> hasHistory && entries.contains(entry))
+                        .filter(entries::contains)
                         .filter(entry -> !(endsOutage && Causes.followsOutages(entry.code())))
                         .map(entry ->
                                 new ClusterEvent(
@@ -161,7 +154,7 @@ record Ledger(List<ClusterEvent> entries, boolean hasHistory) {
     }
 
     private Ledger with(Stream<ClusterEvent> first, Stream<ClusterEvent> second) {
-        return new Ledger(Stream.concat(first, second).toList(), hasHistory);
+        return new Ledger(Stream.concat(first, second).toList());
     }
 
     /** Submits a command unless the control state has this already. */

@@ -55,10 +55,8 @@ final class Onsets {
     List<Condition> due(Ledger ledger, Findings findings, long nowNanos, long nowMillis) {
         Set<String> open =
                 ledger.open().stream().map(ClusterEvent::key).collect(Collectors.toSet());
-        if (ledger.hasHistory()) {
-            pending.clear();
-            ledger.pending().forEach(entry -> pending.put(entry.key(), entry));
-        }
+        pending.clear();
+        ledger.pending().forEach(entry -> pending.put(entry.key(), entry));
         pending.keySet().removeIf(key -> open.contains(key) || findings.muted().contains(key));
         sightings
                 .entrySet()

@@ -46,7 +46,7 @@ record Roster(
     record Channel(
             String name, long changedMillis, long key, String settings, long lossQuietMillis) {
         static Channel of(NotificationChannel channel, long nowMillis) {
-            var ledger = new Ledger(channel.announced(), true);
+            var ledger = new Ledger(channel.announced());
             return new Channel(
                     channel.name(),
                     channel.changedMillis(),

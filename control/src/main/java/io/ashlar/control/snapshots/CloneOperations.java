@@ -106,17 +106,8 @@ public record CloneOperations(ControlAccess control, VolumeOperations volumes, B
                                 wanted.labels().set());
         if (snapshot == null) {
             barriers.change(source.volume(), command);
-        } else if (state.versions().active() >= command.apply(0).formatVersion()
-                || wanted.bytes() != 0
-                || !wanted.labels().set().isEmpty()) {
-            control.submit(command.apply(0));
         } else {
-            int lun = wanted.lun().fixed();
-            control.submit(
-                    wanted.lun()
-                            .assign(
-                                    new SnapshotCommand.CloneVolume(
-                                            wanted.name(), id, source.layer(), owner, lun)));
+            control.submit(command.apply(0));
         }
         return volumes.show(wanted.name(), clone -> volumes.carryOver().ofClone(id, clone));
     }

@@ -87,11 +87,11 @@ public record ScheduleOperations(ControlAccess control) {
     private static SnapshotCommand command(
             ControlState state, SnapshotSchedule schedule, VolumeListChange volumes) {
         SnapshotSchedule former = state.schedules().get(schedule.name());
-        if (volumes.replaces() || (former == null && state.versions().active() < 6)) {
+        if (volumes.replaces() || (former == null && !state.versions().isFormat6())) {
             return new SnapshotCommand.SetSchedule(schedule);
         }
         if (former == null
-                || state.versions().active() >= 6
+                || state.versions().isFormat6()
                 || removesTrashed(state, former, volumes)) {
             return SnapshotCommand.AmendSchedule.of(schedule, volumes.removed());
         }
@@ -103,13 +103,12 @@ public record ScheduleOperations(ControlAccess control) {
     /** Whether the change removes a volume that {@code SetSchedule} would keep. */
     private static boolean removesTrashed(
             ControlState state, SnapshotSchedule former, VolumeListChange volumes) {
-        return state.versions().active() >= 5
-                && former.volumes().stream()
-                        .map(state::volume)
-                        .anyMatch(volume ->
-                                volume.isInTrash()
-                                        && volumes.removed().contains(volume.name())
-                                        && state.volumeNamed(volume.name()).isEmpty());
+        return former.volumes().stream()
+                .map(state::volume)
+                .anyMatch(volume ->
+                        volume.isInTrash()
+                                && volumes.removed().contains(volume.name())
+                                && state.volumeNamed(volume.name()).isEmpty());
     }
 
     public void delete(String name) {

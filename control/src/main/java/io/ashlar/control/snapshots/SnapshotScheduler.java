@@ -101,7 +101,7 @@ public final class SnapshotScheduler {
 
     /** Returns whether the due time is done. */
     private boolean run(SnapshotSchedule schedule, long due, long now) throws InterruptedException {
-        if (schedule.lockSeconds() > 0 && metadata.state().versions().active() >= 4) {
+        if (schedule.lockSeconds() > 0) {
             return runLocking(schedule, due, now);
         }
         boolean isTaken = take(schedule, due, now);

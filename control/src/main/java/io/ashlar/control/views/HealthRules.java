@@ -110,8 +110,7 @@ public final class HealthRules {
     }
 
     /**
-     * The fragments that count towards guaranteed redundancy. Before format version 4 nothing
-     * verifies them.
+     * The fragments that count towards guaranteed redundancy.
      *
      * @param stopped nodes that count as down
      */
@@ -122,8 +121,7 @@ public final class HealthRules {
                 (node, device) ->
                         isUp(node, device)
                                 && !stopped.contains(node.id().value())
-                                && (state.versions().active() < 4
-                                        || pool.inventory().isVerified(node, device)));
+                                && pool.inventory().isVerified(node, device));
     }
 
     private boolean isUp(NodeRecord node, DeviceId device) {

@@ -1,9 +1,7 @@
 package io.ashlar.control.volumes;
 
 import io.ashlar.control.core.ControlException;
-import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Limits;
-import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +33,5 @@ public record AnyHostLun(int fixed, boolean isAutomatic) {
     /** Whether an existing volume has the requested mapping to every host, if any. */
     public boolean isMetBy(VolumeRecord volume) {
         return isAutomatic ? volume.anyHostLun() >= 0 : fixed < 0 || fixed == volume.anyHostLun();
-    }
-
-    /** The command to submit for {@code create}, which was built with {@link #fixed}. */
-    public Command assign(Command create) {
-        return isAutomatic ? new SnapshotCommand.CreateForEveryHost(create) : create;
     }
 }

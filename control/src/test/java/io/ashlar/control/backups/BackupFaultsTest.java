@@ -9,7 +9,6 @@ import io.ashlar.backup.SalvagingImage;
 import io.ashlar.backup.store.ObjectStore;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.BackupStatus;
-import io.ashlar.metadata.model.Command;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -91,20 +90,6 @@ class BackupFaultsTest {
         store.objects.putAll(saved);
         cluster.verify();
         assertThat(cluster.status().ledger().lostBackups()).isEmpty();
-    }
-
-    @Test
-    void beforeTheUpgradeIsFinalizedAnEmptiedRepositoryFailsVerificationToo() {
-        cluster.metadata.activate(2);
-        backUp(cluster, 2);
-        store.names("^series/").forEach(store.objects::remove);
-        cluster.verify();
-        assertThat(cluster.status().damagedRuns()).containsExactly(2L);
-        String id = cluster.backUp();
-        assertThat(site.assertAllRestore()).containsExactly(id);
-        assertThat(cluster.metadata.submitted)
-                .filteredOn(Command.Version2.class::isInstance)
-                .allMatch(command -> command.formatVersion() == 2);
     }
 
     @ParameterizedTest

@@ -78,17 +78,6 @@ class LockedRetentionTest {
     }
 
     @Test
-    void formatVersion3DelaysWithoutRecordingExtraBackups() {
-        cluster.metadata.activate(3);
-        lock();
-        List<String> good = backUpDaily(2);
-        backUpNow();
-
-        assertThat(cluster.status().formatVersion()).isEqualTo(3);
-        assertThat(site.assertAllRestore()).containsAll(good);
-    }
-
-    @Test
     void aLockThatIsSetDuringABackupAppliesToIt() {
         List<String> good = backUpDaily(2);
         cluster.client.pauseAfter(10, this::lock);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class MirrorAttributesTest {
     private static final String NAME = ModelCluster.PROJECT + ":db";
 
-    private final ModelCluster cluster = new ModelCluster(3);
+    private final ModelCluster cluster = new ModelCluster(6);
 
     @Test
     void aProjectCannotRemoveAMirroredLimitThatReplacedItsOwn() {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** No repeated or oversized command lets a mirror's state grow without a bound. */
 class MirrorLimitsTest {
-    private final ModelCluster cluster = new ModelCluster(3);
+    private final ModelCluster cluster = new ModelCluster(6);
     private long counter;
 
     private UUID newId() {

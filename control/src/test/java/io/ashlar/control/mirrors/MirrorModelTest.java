@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * The planner and two state machines, against M1 to M7 of docs/protocol.md. Any number of workers
  * run at once, and each of their actions may be late, repeated or lost. In a third of the runs the
- * clusters start at format version 2, and are upgraded one by one.
+ * clusters start at the previous format version, and are upgraded one by one.
  */
 class MirrorModelTest {
     private static final int SEEDS = Integer.getInteger("mirror.seeds", 60);
@@ -21,7 +21,7 @@ class MirrorModelTest {
     void keepsItsInvariantsAndConverges(boolean withForce) {
         Map<String, Integer> applied = new TreeMap<>();
         for (int seed = 0; seed < SEEDS; seed++) {
-            var run = new ModelRun(new Random(seed), withForce, seed % 3 == 0 ? 2 : 3);
+            var run = new ModelRun(new Random(seed), withForce, seed % 3 == 0 ? 5 : 6);
             try {
                 run.disturb(1500);
                 run.settle();

@@ -27,7 +27,6 @@ final class ModelInvariants {
 
     private final List<ModelCluster> sides;
     private final boolean withForce;
-    private final boolean hasExtras;
     private final Map<UUID, Map<UUID, List<Integer>>> points = new HashMap<>();
     private final Map<UUID, Map<UUID, MirrorAttributes>> attributes = new HashMap<>();
     private final Map<UUID, List<Integer>> snapshots = new HashMap<>();
@@ -36,13 +35,9 @@ final class ModelInvariants {
     private final List<Runnable> keptChecks = new ArrayList<>();
     private Map<UUID, List<Integer>> acknowledged;
 
-    /**
-     * @param hasExtras whether both clusters have format version 3 from the start
-     */
-    ModelInvariants(List<ModelCluster> sides, boolean withForce, boolean hasExtras) {
+    ModelInvariants(List<ModelCluster> sides, boolean withForce) {
         this.sides = sides;
         this.withForce = withForce;
-        this.hasExtras = hasExtras;
         acknowledged = sides.getFirst().contents();
         wanted.addAll(acknowledged.keySet());
     }
@@ -103,7 +98,6 @@ final class ModelInvariants {
                         .filter(key -> before.volume(key).isEmpty())
                         .forEach(wanted::add);
             }
-            case MirrorChange.Begin begin -> checkBase(before, begin);
             case MirrorChange.BeginWith(var begin, _) -> checkBase(before, begin);
             case MirrorChange.Finish _ -> checkArrival(side, state, before);
             case MirrorChange.Resync _ -> keepUntilTheEnd(side, before, former);
@@ -115,9 +109,7 @@ final class ModelInvariants {
                     .as("M3")
                     .isFalse();
         }
-        if (hasExtras) {
-            checkMembers(side);
-        }
+        checkMembers(side);
     }
 
     private void checkPromotion(ModelCluster side, Mirror before, Map<UUID, List<Integer>> former) {
@@ -141,7 +133,7 @@ final class ModelInvariants {
         mirror.volumes().keySet().forEach(id -> onSnapshot(side, id));
         count("a user's snapshot", before.extras().incoming().snapshot().isPresent());
         var sent = attributes.get(before.transfer().orElseThrow().point());
-        if (!hasExtras || sent == null || before.extras().incoming().snapshot().isPresent()) {
+        if (sent == null || before.extras().incoming().snapshot().isPresent()) {
             return;
         }
         for (VolumeId id : mirror.points().getLast().layers().keySet()) {
@@ -214,9 +206,7 @@ final class ModelInvariants {
 
     void checkAllAreMirrored() {
         for (ModelCluster side : sides) {
-            assertThat(!hasExtras || side.contents().keySet().containsAll(wanted))
-                    .as("M6")
-                    .isTrue();
+            assertThat(side.contents().keySet().containsAll(wanted)).as("M6").isTrue();
         }
     }
 }

@@ -35,6 +35,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** One seeded run of {@link MirrorModelTest}: hosts, operators and workers on two clusters. */
 final class ModelRun {
+    private static final String PREFIX = ModelCluster.PROJECT + ":";
+
     final List<ModelCluster> sides;
     final ModelInvariants invariants;
     private final List<Runnable> inFlight = new ArrayList<>();
@@ -47,16 +49,12 @@ final class ModelRun {
     private final Random random;
     private final boolean withForce;
 
-    /** Of all volumes' names. Format version 2 counts points towards the project's quota. */
-    private final String prefix;
-
     private int counter;
     private long calmMillis;
 
     ModelRun(Random random, boolean withForce, int formatVersion) {
         this.random = random;
         this.withForce = withForce;
-        prefix = formatVersion < 3 ? "" : ModelCluster.PROJECT + ":";
         sides = List.of(new ModelCluster(formatVersion), new ModelCluster(formatVersion));
         var volumes = new TreeMap<VolumeId, UUID>();
         volumes.put(newVolume(sides.getFirst()), newId());
@@ -75,7 +73,7 @@ final class ModelRun {
             volumes.clear();
             failures.put(side, new TransferFailures(() -> counter * 20_000_000_000L));
         }
-        invariants = new ModelInvariants(sides, withForce, formatVersion >= 3);
+        invariants = new ModelInvariants(sides, withForce);
         submit(sides.getFirst(), 0, new MirrorChange.SetSnapshots(random.nextBoolean()));
     }
 
@@ -89,7 +87,7 @@ final class ModelRun {
 
     VolumeId newVolume(ModelCluster side) {
         side.apply(
-                ModelCluster.creation(prefix + "v" + ++counter, 3 * ModelCluster.BLOCK)
+                ModelCluster.creation(PREFIX + "v" + ++counter, 3 * ModelCluster.BLOCK)
                         .withIsForEveryHost(true));
         return side.state.volumes().lastKey();
     }
@@ -180,10 +178,10 @@ final class ModelRun {
         List<PeerSnapshot> snapshots = UserSnapshots.list(side.state, id);
         long layer = snapshots.isEmpty() ? 0 : any(snapshots).layer();
         switch (random.nextInt(9)) {
-            case 0 -> rename(side, id, prefix + "r" + ++counter);
+            case 0 -> rename(side, id, PREFIX + "r" + ++counter);
             case 1 -> {
                 VolumeRecord other = side.volume(any(side.mirror().volumes().keySet()));
-                rename(side, id, prefix + "spare");
+                rename(side, id, PREFIX + "spare");
                 rename(side, other.id(), volume.name());
                 rename(side, id, other.name());
             }
@@ -239,7 +237,7 @@ final class ModelRun {
     }
 
     static void upgrade(ModelCluster side) {
-        side.state = side.state.withVersions(side.state.versions().withActive(3));
+        side.state = side.state.withVersions(side.state.versions().withActive(6));
     }
 
     void operate(ModelCluster side) {
@@ -290,19 +288,14 @@ final class ModelRun {
         inFlight.add(() -> {
             switch (plan(side, state, mirror, newId())) {
                 case MirrorPlanner.Change(var change) -> submit(side, mirror.revision(), change);
-                case MirrorPlanner.CreateCopy(var volume, long bytes) -> {
-                    // Without names in the points, a conflict is the operator's to resolve.
-                    String name =
-                            prefix.isEmpty() && state.volumeNamed(volume.name()).isPresent()
-                                    ? "c" + counter
-                                    : volume.name();
-                    submit(
-                            side,
-                            mirror.revision(),
-                            new MirrorChange.AddCopy(
-                                    volume.key(),
-                                    ModelCluster.creation(name, bytes).withIsForEveryHost(true)));
-                }
+                case MirrorPlanner.CreateCopy(var volume, long bytes) ->
+                        submit(
+                                side,
+                                mirror.revision(),
+                                new MirrorChange.AddCopy(
+                                        volume.key(),
+                                        ModelCluster.creation(volume.name(), bytes)
+                                                .withIsForEveryHost(true)));
                 case MirrorPlanner.Plain.RECEIVE ->
                         receive(
                                 side,
@@ -441,7 +434,7 @@ final class ModelRun {
         for (ModelCluster side : sides) {
             side.isFull = false;
             // A point that was being received fails for good; only a newer one can arrive.
-            if (!prefix.isEmpty() && peerOf(side).mirror().role() == Role.SOURCE) {
+            if (peerOf(side).mirror().role() == Role.SOURCE) {
                 side.mirror().transfer().ifPresent(transfer -> doomed.add(transfer.point()));
             }
         }

@@ -25,7 +25,6 @@ final class PeerClientsTest {
 
     @Test
     void theClientOfARemovedPeerIsClosed() {
-        metadata.activate(2);
         pair("north");
         pair("south");
         var control = new ControlAccess(metadata, Environment.system(System::nanoTime));
@@ -40,7 +39,6 @@ final class PeerClientsTest {
 
     @Test
     void aClosedClientIsNotReturnedAfterItsReplacementHasFailed() {
-        metadata.activate(2);
         pair("north");
         var control = new ControlAccess(metadata, Environment.system(System::nanoTime));
         MirrorPeer first = control.newest().mirrors().peers().get("north");

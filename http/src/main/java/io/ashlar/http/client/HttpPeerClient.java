@@ -49,6 +49,9 @@ public final class HttpPeerClient implements PeerClient {
     private static final long AVOID_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int BODY_BYTES_MAX = 4 << 20;
 
+    /** How a peer that is too old refuses the check of an offer. */
+    private static final String OFFER_UNKNOWN = "the body has a field 'snapshots'";
+
     private final String name;
     private final UUID cluster;
     private final List<String> urls;
@@ -93,6 +96,9 @@ public final class HttpPeerClient implements PeerClient {
                 get(Api.readPeerReport(mirror.toString()), shortRequests, SHORT_TIMEOUT);
         if (!cluster.equals(report.cluster())) {
             throw wrongServer();
+        }
+        if (report.extras() == null) {
+            throw tooOld();
         }
         return report;
     }
@@ -212,10 +218,20 @@ public final class HttpPeerClient implements PeerClient {
 
     private ControlException refusal(Response response) {
         Schemas.Failure failure = response.failure().orElseThrow(this::wrongServer);
+        if (String.valueOf(failure.message()).startsWith(OFFER_UNKNOWN)) {
+            return tooOld();
+        }
         return ControlException.conflict(
                 REFUSED,
                 "peer " + name + ": " + PeerClient.printable(failure.message()),
                 PeerClient.printable(failure.remedy()));
+    }
+
+    private ControlException tooOld() {
+        return ControlException.conflict(
+                "format_version",
+                "peer " + name + " is too old for a mirror with this cluster",
+                "upgrade it to release 0.7.0 or later, and run 'ashlar upgrade finalize' there");
     }
 
     private ControlException wrongServer() {

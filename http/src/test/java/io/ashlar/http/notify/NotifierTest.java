@@ -311,25 +311,4 @@ class NotifierTest {
         assertThat(webhook.received)
                 .allSatisfy(each -> assertThat(each.toString().length()).isLessThan(256 << 10));
     }
-
-    @Test
-    void beforeFormatVersionFourTheStateHoldsOnlyWhatOlderLeadersUnderstand() {
-        cluster.metadata.activate(3);
-        webhook.status = 503;
-        cluster.stop(2);
-        cluster.pass(10);
-        assertThat(cluster.metadata.state().administration().channels().get("ops").announced())
-                .isEmpty();
-        webhook.status = 204;
-        cluster.pass(10);
-        cluster.start(2);
-        cluster.pass(10);
-        assertThat(webhook.history("NODE_DOWN")).containsExactly("raised", "resolved");
-        assertThat(cluster.metadata.state().administration().channels().get("ops").announced())
-                .isEmpty();
-        assertThat(
-                        NotifyingCluster.text(
-                                cluster.trySetChannel("new", webhook.url(), "'kind': 'heartbeat'")))
-                .contains("format version 4");
-    }
 }

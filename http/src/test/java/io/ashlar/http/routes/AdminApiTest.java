@@ -75,7 +75,7 @@ class AdminApiTest extends ApiFixture {
         assertThat(get("/v1/placement-groups", Schemas.Group[].class)).hasSize(65);
     }
 
-    /** Node 2 answers as an earlier release does, without links. */
+    /** Node 2 reports no links. */
     @Test
     void aNodeShowsWhatCarriesItsLinks() {
         assertThat(get("/v1/nodes/1", Schemas.Node.class).links())

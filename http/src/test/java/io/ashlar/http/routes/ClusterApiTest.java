@@ -302,14 +302,4 @@ class ClusterApiTest extends ApiFixture {
                 .returns(3, Schemas.Settings::voters)
                 .returns(90L, Schemas.Settings::awaySeconds);
     }
-
-    @Test
-    void theNumberOfVotersWaitsForTheUpgradeToBeFinalized() {
-        metadata.replaceState(
-                metadata.state().withVersions(metadata.state().versions().withActive(1)));
-        assertThat(failure(send("PATCH", "/v1/settings", "{\"voters\": 3}"), 409).remedy())
-                .contains("finalize");
-        assertThat(send("PATCH", "/v1/settings", "{\"voters\": 0, \"awaySeconds\": 90}").status())
-                .isEqualTo(200);
-    }
 }

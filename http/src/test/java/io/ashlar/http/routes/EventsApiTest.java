@@ -28,12 +28,8 @@ class EventsApiTest extends ApiFixture {
     }
 
     @Test
-    void recordsEachOutageOnceAndOnlyInFormatVersion2() {
-        metadata.activate(1);
+    void recordsEachOutageOnce() {
         down.add(3);
-        assertThat(recorded("NODE_DOWN")).isEmpty();
-
-        metadata.activate(2);
         assertThat(recorded("NODE_DOWN"))
                 .extracting(ClusterEvent::subject)
                 .containsExactly("node/3");
@@ -50,7 +46,6 @@ class EventsApiTest extends ApiFixture {
 
     @Test
     void aDiskFailureLastsWhileItsNodeIsDown() {
-        metadata.activate(2);
         var device =
                 metadata.state()
                         .nodes()
@@ -74,7 +69,6 @@ class EventsApiTest extends ApiFixture {
 
     @Test
     void manyConditionsNeitherHideNorDisplaceALostNode() {
-        metadata.activate(2);
         down.add(3);
         for (int round = 0; round < 100; round++) {
             List<Condition> conditions = lostBlocks(round % 2 == 0 ? 200 : 0);

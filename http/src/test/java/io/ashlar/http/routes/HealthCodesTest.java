@@ -337,10 +337,10 @@ class HealthCodesTest extends ApiFixture {
             case HOST_PATHS_LOST -> losePath();
             case HOST_KEPT_OUT -> keepHostOut();
             case UPGRADE_INCOMPLETE -> {
-                metadata.activate(1);
-                run(new Build("1.0", 1, 1), 1, 2, 3);
-                run(new Build("2.0", 1, 2), 2);
-                yield new Problem("cluster", () -> run(new Build("1.0", 1, 1), 2));
+                metadata.activate(5);
+                run(new Build("1.0", 1, 5), 1, 2, 3);
+                run(new Build("2.0", 1, 6), 2);
+                yield new Problem("cluster", () -> run(new Build("1.0", 1, 5), 2));
             }
             case UCX_FALLBACK -> {
                 ucxRefusal = Optional.of("refused");

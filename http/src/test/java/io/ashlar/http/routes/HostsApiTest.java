@@ -260,13 +260,8 @@ class HostsApiTest extends ApiFixture {
     }
 
     @Test
-    void namesBeyondAsciiNeedFormatVersion2() {
-        metadata.activate(1);
+    void namesNeedNotBeAscii() {
         String body = "{\"name\": \"iqn.1991-05.com.microsoft:BU\\u0308RO-PC\"}";
-        assertThat(failure(send("POST", "/v1/hosts", body), 409).remedy())
-                .contains("upgrade finalize");
-
-        metadata.activate(2);
         assertThat(send("POST", "/v1/hosts", body).status()).isEqualTo(201);
         String path = "/v1/hosts/iqn.1991-05.com.microsoft:büro-pc";
         assertThat(send("PUT", path + "/nqns/nqn.x:Büro", "").status()).isEqualTo(200);

@@ -10,7 +10,6 @@ import io.ashlar.http.contract.Json;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.hosts.Mapping;
-import io.ashlar.metadata.hosts.MappingBook;
 import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.testsupport.Fixtures;
@@ -267,28 +266,6 @@ class MappingModesApiTest extends ApiFixture {
     void aViewIsNoVolume(String method, String path, String body) {
         mapSnapshot();
         assertThat(failure(send(method, path, body), 400).remedy()).contains("clone");
-    }
-
-    @Test
-    void beforeTheUpgradeIsFinalizedOnlyPlainMappingsWork() {
-        ok("POST", "/v1/snapshots", "{\"volumes\":[\"db\"],\"name\":\"s\"}");
-        metadata.activate(1);
-        for (ApiResponse response :
-                List.of(
-                        send("PUT", A + "/volumes/db", EXCLUSIVE),
-                        send("PUT", A + "/volumes/db", READ_ONLY),
-                        send("PUT", A + "/volumes/db", NO_REUSE),
-                        send("PUT", A + "/volumes/db@s", "{}"),
-                        send("PUT", A + "/fence", ""),
-                        query("DELETE", "/v1/volumes/db", "ifUnmapped=true", ""),
-                        send("POST", "/v1/projects", "{\"name\":\"acme\"}"))) {
-            assertThat(failure(response, 409).remedy()).contains("ashlar upgrade finalize");
-        }
-        for (String target : TARGETS) {
-            ok("PUT", target, "{}");
-            ok("DELETE", target, "");
-        }
-        assertThat(metadata.state().mappingBook()).isEqualTo(MappingBook.EMPTY);
     }
 
     @Test

@@ -10,16 +10,11 @@ import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A project's token meets its shares, and an administrator's settings, through the API. */
 class ProjectLimitsApiTest extends ProjectFixture {
-    /** At format version 2 the state machine would accept it. */
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void aJobBeyondTheProjectsShareIsRefusedAlsoBeforeTheFinalize(int format) throws Exception {
-        fixture.metadata.activate(format);
+    @Test
+    void aJobBeyondTheProjectsShareIsRefused() throws Exception {
         String token = project("acme", "{}");
         volume(token, "db");
         snapshot(token, "db", "s");
@@ -56,7 +51,6 @@ class ProjectLimitsApiTest extends ProjectFixture {
 
     @Test
     void aTokenCannotUndoAnAdministratorsSettings() throws Exception {
-        fixture.metadata.activate(3);
         String token = project("acme", "{}");
         volume(token, "db");
         snapshot(token, "db", "s");

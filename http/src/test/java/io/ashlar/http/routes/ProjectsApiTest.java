@@ -116,14 +116,6 @@ class ProjectsApiTest extends ProjectFixture {
         ok(token, method, path, body);
     }
 
-    /** From format version 3 on, the larger snapshot has been counted all along. */
-    @Test
-    void atFormatVersion2GrowingBackToASnapshotsSizeStopsAtTheQuota() throws Exception {
-        fixture.metadata.activate(2);
-        everyWayToGrowStopsAtTheQuota(
-                "{'bytes':1048576}", "POST", "/v1/volumes/db/snapshots/large/rollback", "{}");
-    }
-
     @Test
     void quotasAlsoBindAdminsAndSchedules() throws Exception {
         String token = project("acme", "{'volumes':1,'snapshots':0,'hosts':0}");

@@ -7,7 +7,6 @@ import io.ashlar.api.Schemas;
 import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.time.BootTimeClock;
-import io.ashlar.common.version.FormatVersion;
 import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.http.ApiServer;
 import io.ashlar.http.contract.Contract;
@@ -57,8 +56,6 @@ public abstract class SecureApiFixture {
 
     /** Applies from the next {@link #start}. */
     protected boolean isJoinLocalOnly;
-
-    protected volatile int storedFormat = FormatVersion.BASELINE;
 
     protected ApiSecurity security;
 
@@ -115,8 +112,7 @@ public abstract class SecureApiFixture {
                         List.of(new Voter(new NodeId(1), "127.0.0.1:4")),
                         Optional.of(files.resolve("cluster.keys")),
                         new HostPort("127.0.0.1", port),
-                        isJoinLocalOnly,
-                        () -> storedFormat);
+                        isJoinLocalOnly);
         server =
                 ApiServer.start(
                         fixture.api(Optional.of(security)),

@@ -2,6 +2,8 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.ApiToken;
 import io.ashlar.security.CertificateAuthority;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -9,8 +11,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Protects revocation: nothing that a token created keeps its holder in the cluster. */
@@ -31,10 +31,8 @@ class TokenRevocationTest extends SecureApiFixture {
         return json(send(ROOT, "GET", "/v1/join-tokens", null)).path("tokens");
     }
 
-    @ParameterizedTest(name = "format version {0}")
-    @ValueSource(ints = {1, 2})
-    void aJoinTokenEndsWithItsCreator(int format) throws Exception {
-        fixture.metadata.activate(format);
+    @Test
+    void aJoinTokenEndsWithItsCreator() throws Exception {
         String alice = token("alice", "admin", null);
         String direct = joinTokenBy(alice, null);
         String indirect = joinTokenBy(tokenBy(alice, "child", "admin", null), null);
@@ -47,10 +45,8 @@ class TokenRevocationTest extends SecureApiFixture {
         assertThat(joinTokens()).isEmpty();
     }
 
-    @ParameterizedTest(name = "format version {0}")
-    @ValueSource(ints = {1, 2})
-    void apiTokensEndWithTheirCreator(int format) throws Exception {
-        fixture.metadata.activate(format);
+    @Test
+    void apiTokensEndWithTheirCreator() throws Exception {
         String alice = token("alice", "admin", null);
         token("bob", "admin", null);
         tokenBy(tokenBy(alice, "child", "admin", null), "grandchild", "viewer", null);
@@ -64,10 +60,12 @@ class TokenRevocationTest extends SecureApiFixture {
     }
 
     @Test
-    void tokensFromBeforeAnUpgradeEndWithTheirCreator() throws Exception {
-        fixture.metadata.activate(1);
+    void tokensWithoutARecordedCreatorEndWithTheOneInTheAuditLog() throws Exception {
         String child = tokenBy(token("alice", "admin", null), "child", "admin", null);
-        fixture.metadata.activate(2);
+        // As format version 1 stored it.
+        ApiToken stored = fixture.metadata.state().access().tokens().get("child");
+        fixture.metadata.apply(new AccessCommand.RevokeToken("child"));
+        fixture.metadata.apply(new AccessCommand.CreateToken(stored.withCreator("")));
         tokenBy(child, "grandchild", "admin", null);
         assertThat(tokens())
                 .containsExactly("alice by root@node1", "child by alice", "grandchild by child");
@@ -75,10 +73,8 @@ class TokenRevocationTest extends SecureApiFixture {
         assertThat(tokens()).isEmpty();
     }
 
-    @ParameterizedTest(name = "format version {0}")
-    @ValueSource(ints = {1, 2})
-    void aTokenCanReplaceItsCreator(int format) throws Exception {
-        fixture.metadata.activate(format);
+    @Test
+    void aTokenCanReplaceItsCreator() throws Exception {
         String old = token("old", "admin", null);
         String next = tokenBy(old, "next", "admin", null);
         tokenBy(old, "sibling", "viewer", null);
@@ -92,7 +88,6 @@ class TokenRevocationTest extends SecureApiFixture {
 
     @Test
     void aRequestWhoseBodyArrivesAfterTheRevocationIsRefused() throws Exception {
-        fixture.metadata.activate(1);
         byte[] body = "{\"name\":\"late\",\"role\":\"admin\"}".getBytes(StandardCharsets.UTF_8);
         try (Socket upload =
                 beginUpload(token("alice", "admin", null), "POST", "/v1/tokens", body.length)) {

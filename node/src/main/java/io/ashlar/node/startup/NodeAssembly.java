@@ -506,9 +506,7 @@ public final class NodeAssembly implements AutoCloseable {
                         targets::associations,
                         history::read,
                         metrics::scrape);
-        var security =
-                base.security.map(
-                        part -> part.api(metadata, () -> base.directory.format().number()));
+        var security = base.security.map(part -> part.api(metadata));
         startApi(
                 data.repositories,
                 local,

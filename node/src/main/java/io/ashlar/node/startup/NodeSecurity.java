@@ -32,7 +32,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -131,7 +130,7 @@ public final class NodeSecurity {
         return new TransportTls(tls(metadata), settings.encryptsData());
     }
 
-    ApiSecurity api(MetadataClient metadata, IntSupplier storedFormat) {
+    ApiSecurity api(MetadataClient metadata) {
         return new ApiSecurity(
                 credentials,
                 tls(metadata),
@@ -140,8 +139,7 @@ public final class NodeSecurity {
                 configuration.raftVoters(),
                 configuration.keyFile(),
                 configuration.addresses().api(),
-                settings.isJoinLocalOnly(),
-                storedFormat);
+                settings.isJoinLocalOnly());
     }
 
     private PeerTls tls(MetadataClient metadata) {

@@ -167,7 +167,7 @@ final class EveryVerbIT {
         assertThat(verbs.run("pool show", "small").path("compression").asString()).isEqualTo("lz4");
         verbs.run("volume create", "one", "--size", "64MiB", "--pool", "small", "--any-host");
         verbs.run("volume resize", "one", "--size", "128MiB");
-        verbs.run("volume resize", "one", "64MiB", "--shrink", "--yes");
+        verbs.run("volume resize", "one", "--size", "64MiB", "--shrink", "--yes");
         verbs.run("volume qos", "one", "--iops", "1000", "--bandwidth", "100MiB");
         verbs.run("volume qos", "one", "--none");
         verbs.run("volume priority", "one", "--weight", "300", "--reserved-iops", "500");

@@ -63,7 +63,7 @@ final class LessProtectionIT {
 
         run(cluster, "snapshot schedule delete vms --yes").orThrow();
         run(cluster, "backup policy delete vms --yes").orThrow();
-        run(cluster, "backup repository remove nas").orThrow();
+        run(cluster, "backup repository delete nas").orThrow();
         for (int i = 0; i < VOLUMES; i++) {
             cluster.api(1).change("DELETE", "/v1/volumes/vm" + i + "?now=true", "");
         }

@@ -82,7 +82,7 @@ final class NotificationIT {
             expect("FULL");
             cluster.ashlar(1, "volume", "delete", "big", "--now", "--yes").orThrow();
             expect("RESOLVED DEVICE_");
-            cluster.ashlar(1, "notify", "remove", "ops").orThrow();
+            cluster.ashlar(1, "notify", "delete", "ops").orThrow();
         } finally {
             server.stop();
         }

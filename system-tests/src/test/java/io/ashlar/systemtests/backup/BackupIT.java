@@ -179,7 +179,7 @@ final class BackupIT {
                 elsewhere.run(
                         "ashlar backup restore %1$s %1$s --suffix .%1$s --wait%2$s"
                                 .formatted(source, source.equals("tls") ? " --unpinned" : ""));
-                elsewhere.run("ashlar backup repository remove " + source);
+                elsewhere.run("ashlar backup repository delete " + source);
                 MirroredVolume.of(other, "big." + source, big.file()).assertEqual();
                 MirroredVolume.of(other, "small." + source, small.file()).assertEqual();
             }

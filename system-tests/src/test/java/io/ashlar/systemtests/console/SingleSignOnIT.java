@@ -219,7 +219,7 @@ final class SingleSignOnIT {
         browser.click("Use single sign-on");
         browser.awaitText("[role=alert]", "cannot be used");
         assertThat(cluster.ashlar("sso", "show").path("grants")).hasSize(3);
-        cluster.ashlar("sso", "off");
+        cluster.ashlar("sso", "delete");
         assertThat(cluster.get("sso").path("isOn").asBoolean()).isFalse();
     }
 }

@@ -227,7 +227,7 @@ final class DeployIT {
                 .containsExactly(7200, 14, 50 << 20, 0);
         ssh(
                 NODES.getFirst(),
-                "ashlar backup policy delete nightly --yes && ashlar backup repository remove nas");
+                "ashlar backup policy delete nightly --yes && ashlar backup repository delete nas");
     }
 
     @Test

@@ -145,7 +145,7 @@ final class ErasureCodingIT {
             assertThat(image).hasBinaryContent(EXPECTED.get(volume));
         }
         run("backup policy delete nightly --yes");
-        run("backup repository remove offsite --yes");
+        run("backup repository delete offsite --yes");
     }
 
     @Test

@@ -157,7 +157,7 @@ final class FillingVolumeIT {
                     .isLessThan(100);
             cluster.api(1).change("POST", "/v1/jobs/" + job + "/resume", "");
             awaitFilled(cluster, job);
-            cluster.ashlar(1, "backup", "repository", "remove", "guests").orThrow();
+            cluster.ashlar(1, "backup", "repository", "delete", "guests").orThrow();
             ledger.awaitMore(50, TIMEOUT);
             transactions = ledger.finish();
             assertThat(new LinuxHost(guest).errors()).isEmpty();

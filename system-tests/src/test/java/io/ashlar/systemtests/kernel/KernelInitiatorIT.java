@@ -212,9 +212,10 @@ final class KernelInitiatorIT {
         awaitRounds(1);
         long told = host.toldOfCapacity();
         int away = cluster.owner(1, VOLUME) % DevCluster.NODES + 1;
-        cluster.ashlar(away, "volume", "resize", VOLUME, GROWN).orThrow();
+        cluster.ashlar(away, "volume", "resize", VOLUME, "--size", GROWN).orThrow();
         say("grown to " + GROWN + ", asked for through node " + away);
-        Program.Result smaller = cluster.ashlar(away, "volume", "resize", VOLUME, "512MiB");
+        Program.Result smaller =
+                cluster.ashlar(away, "volume", "resize", VOLUME, "--size", "512MiB");
         assertThat(smaller.exitCode()).isNotZero();
         assertThat(smaller.errors()).contains("--shrink");
         // The path in use is told by its next command, the others by their checker's.

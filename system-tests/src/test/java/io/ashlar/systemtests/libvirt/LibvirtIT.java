@@ -96,7 +96,7 @@ final class LibvirtIT {
                 ashlar host-group create guests
                 ashlar host-group add guests "$1"
                 ashlar snapshot create data small
-                ashlar volume resize data 32MiB
+                ashlar volume resize data --size 32MiB
                 ashlar volume map data@small --group guests
                 ashlar volume show data@small --commands --via qemu --domain vm1 --target sdc | sh -e
                 virsh domblkinfo vm1 sdc

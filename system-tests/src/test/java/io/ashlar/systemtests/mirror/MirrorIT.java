@@ -298,7 +298,7 @@ final class MirrorIT {
     @Order(5)
     void aSourceMayChangeItsVolumes() throws Exception {
         north.run(
-                "ashlar snapshot create db before; ashlar volume resize logs 24MiB; ashlar volume clone db@before cache; ashlar mirror set shop db logs cache");
+                "ashlar snapshot create db before; ashlar volume resize logs --size 24MiB; ashlar volume clone db@before cache; ashlar mirror set shop db logs cache");
         north.writeRandom("logs", 20 * MIB, MIB);
         north.writeRandom("db", 30 * MIB, 24 * MIB);
         assertCopiesEqual("db", "logs", "cache");
@@ -352,7 +352,7 @@ final class MirrorIT {
         north.await("error", "on peer south, .*no free space.*");
         north.assertRefuses("ashlar mirror failover shop", "the peer reports a failure");
 
-        north.run("ashlar mirror peer remove south --force --yes");
+        north.run("ashlar mirror peer delete south --force --yes");
         south.run("ashlar volume delete filler --now --yes");
         south.await("error", ".*the token was revoked.*");
         north.run("ashlar mirror peer invite south > invitation");
@@ -389,7 +389,8 @@ final class MirrorIT {
             if (snapshot.equals("third")) {
                 north.run(
                         "ashlar mirror set pair a b; ashlar mirror sync pair; ashlar snapshot rollback a@first --yes");
-                north.run("ashlar volume resize a 12MiB; ashlar mirror set pair --snapshots");
+                north.run(
+                        "ashlar volume resize a --size 12MiB; ashlar mirror set pair --snapshots");
             }
             north.writeRandom("a", (long) sums.size() * MIB, 2 * MIB);
             north.io("a", "write -z -u " + sums.size() + "M 512k").orThrow();

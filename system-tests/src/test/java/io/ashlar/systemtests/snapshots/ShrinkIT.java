@@ -54,6 +54,7 @@ final class ShrinkIT {
                             "volume",
                             "resize",
                             "shrinks",
+                            "--size",
                             end,
                             "--shrink",
                             "--discard-data",
@@ -64,13 +65,13 @@ final class ShrinkIT {
             assertThatThrownBy(() -> host.write(50L * perMib, page(4)))
                     .isInstanceOf(HardError.class);
 
-            cluster.ashlar(3, "volume", "resize", "shrinks", "64MiB").orThrow();
+            cluster.ashlar(3, "volume", "resize", "shrinks", "--size", "64MiB").orThrow();
             assertThat(host.read(inside, PAGE / host.blockBytes())).isEqualTo(page(1));
             assertThat(host.read(beyond, PAGE / host.blockBytes())).isEqualTo(page(0));
             assertThat(host.read(50L * perMib, PAGE / host.blockBytes())).isEqualTo(page(0));
 
             // Nothing lies there now, so it need not be discarded.
-            cluster.ashlar(1, "volume", "resize", "shrinks", end, "--shrink").orThrow();
+            cluster.ashlar(1, "volume", "resize", "shrinks", "--size", end, "--shrink").orThrow();
             assertThat(cluster.ashlarJson(1, "snapshot", "list", "shrinks")).hasSize(1);
             cluster.ashlar(1, "snapshot", "rollback", "shrinks@large", "--yes", "--assume-detached")
                     .orThrow();
@@ -84,9 +85,10 @@ final class ShrinkIT {
 
     private static String refusal(DevCluster cluster, String size, String... options)
             throws Exception {
-        String[] command = new String[4 + options.length];
-        System.arraycopy(new String[] {"volume", "resize", "shrinks", size}, 0, command, 0, 4);
-        System.arraycopy(options, 0, command, 4, options.length);
+        String[] command = new String[5 + options.length];
+        System.arraycopy(
+                new String[] {"volume", "resize", "shrinks", "--size", size}, 0, command, 0, 5);
+        System.arraycopy(options, 0, command, 5, options.length);
         Program.Result result = cluster.ashlar(1, command);
         assertThat(result.exitCode()).isNotZero();
         return result.errors();

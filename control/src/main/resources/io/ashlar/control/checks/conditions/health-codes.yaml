@@ -418,8 +418,7 @@ MIRROR_NAMES_DIFFER:
   cause: A volume and its copy have [different names](mirroring.md#what-is-mirrored), which the mirror cannot correct.
   effect: After a failover, a volume name would refer to a different volume, or to none.
   remedy: >-
-    On the destination, rename the unrelated volume that has the name, and check the project and its quotas. If either
-    cluster has format version 2, rename the copy yourself.
+    On the destination, rename the unrelated volume that has the name, and check the project and its quotas.
   confirm: After the next point, `ashlar volume list` has the same names on both clusters.
 
 MIRROR_NO_BACKUP:
@@ -787,7 +786,7 @@ VOLUME_NOT_BACKED_UP:
 
 WITNESS_HAS_CA_KEY:
   cause: >-
-    A witness cannot erase the [CA's key](security.md#a-witness-from-format-version-3) that it got in format version 3.
+    A witness cannot erase the [CA's key](security.md#a-witness-with-the-cas-key) that it got before an upgrade.
   effect: Whoever reads the witness's disk can impersonate any node.
   remedy: As root on the witness, and **not on a server**, run `shred -u` on the file that the condition names.
   confirm: The witness's `ca.key` is gone or empty.

@@ -232,7 +232,7 @@ class HistoryApiTest extends ApiFixture {
         assertThat(minute().pools()).containsEntry(fast, written(60));
     }
 
-    /** Earlier releases drop the counters of a deleted volume at once. */
+    /** An owner keeps the counters of only some deleted volumes. */
     @Test
     void countersThatAnOwnerHasDroppedAreAGap() throws InterruptedException {
         write(2, db, 60);

@@ -93,22 +93,6 @@ class MirrorAttributesTest extends MirrorPair {
     }
 
     @Test
-    void withAPeerOfFormatVersionTwoSwappedNamesAreReportedAndStopAPlannedFailover() {
-        south.metadata.activate(2);
-        mirror("db", "logs");
-        swap();
-        sync(north);
-        assertThat(north.health("MIRROR_NAMES_DIFFER")).hasSize(1);
-        north.refuses("POST", SHOP + "/failover", "", "rename");
-        north.refuses("PUT", SHOP, "{'snapshots': true}", "format version 3");
-
-        south.metadata.activate(3);
-        sync(north);
-        assertThat(key(south, "db")).isEqualTo(key(north, "db"));
-        assertThat(north.health("MIRROR")).isEmpty();
-    }
-
-    @Test
     void labelsAndLimitsFollowTheSourceAndThoseOfTheDestinationStay() {
         north.ok("PATCH", "volumes/db/labels", "{'labels': {'app': 'shop', 'tier': 'gold'}}");
         north.ok("PUT", "volumes/db/qos", "{'iops': 500}");

@@ -429,16 +429,6 @@ class SsoApiTest extends SecureApiFixture {
     }
 
     @Test
-    void scopesAndSecretsWaitForFormatVersion4() throws Exception {
-        fixture.metadata.activate(3);
-
-        assertRefused(set(Map.of("scopes", List.of("email"))), 409, "format version 4");
-        assertRefused(set(Map.of("clientSecret", SECRET)), 409, "format version 4");
-        json(set(Map.of()));
-        session();
-    }
-
-    @Test
     void scopesCanBeSet() throws Exception {
         session();
         assertThat(provider.requests.get("/device")).containsEntry("scope", "openid profile email");

@@ -53,52 +53,14 @@ class WitnessCredentialsTest extends SecureApiFixture {
                 .doesNotContain("PRIVATE KEY");
     }
 
-    /** The release of format version 3 cannot run a witness without the key. */
-    @Test
-    void aWitnessGetsTheKeyOnlyWhileADowngradeIsPossible() throws Exception {
-        Map<String, Object> witness = Map.of("witness", true, "replace", true);
-        fixture.metadata.activate(3);
-        storedFormat = 3;
-        assertThat(json(join(joinToken(null), WITNESS, witness)).toString())
-                .contains("PRIVATE KEY");
-
-        // After a start without a leader, a server's view can be from before the finalize.
-        storedFormat = 4;
-        assertThat(json(join(joinToken(null), WITNESS, witness)).toString())
-                .doesNotContain("PRIVATE KEY");
-    }
-
     /** As while the CA is replaced: the server has restarted, and has not applied its log. */
     @Test
-    void aServerWithoutALeaderGoesByItsStoredFormat() throws Exception {
+    void aServerWithoutALeaderGivesAWitnessNoCaKey() throws Exception {
         Map<String, Object> witness = Map.of("witness", true, "replace", true);
         fixture.metadata.replaceState(ControlState.initial());
         fixture.metadata.inTouch = false;
         assertThat(json(join(joinToken(null), WITNESS, witness)).toString())
                 .doesNotContain("PRIVATE KEY");
-
-        storedFormat = 3;
-        assertThat(json(join(joinToken(null), WITNESS, witness)).toString())
-                .contains("PRIVATE KEY");
-
-        // A new cluster passes through format version 3.
-        fixture.metadata.inTouch = true;
-        assertThat(json(join(joinToken(null), WITNESS, witness)).toString())
-                .doesNotContain("PRIVATE KEY");
-    }
-
-    /** A witness sends its names only if the outline says that it will get no key. */
-    @Test
-    void theOutlineHasTheFormatThatTheJoinGoesBy() throws Exception {
-        fixture.metadata.activate(3);
-        fixture.metadata.inTouch = false;
-        storedFormat = 4;
-
-        assertThat(
-                        json(send(joinToken(null), "GET", "/v1/join", null))
-                                .path("formatVersion")
-                                .asInt())
-                .isEqualTo(4);
     }
 
     /** {@code ashlar --api WITNESS} as root on a server sends the local token to the witness. */

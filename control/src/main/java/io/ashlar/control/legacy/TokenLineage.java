@@ -1,4 +1,4 @@
-package io.ashlar.control.access;
+package io.ashlar.control.legacy;
 
 import io.ashlar.metadata.access.ApiToken;
 import io.ashlar.metadata.access.AuditEntry;
@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * Which API token created which. Format version 1 does not record creators, so for its tokens they
  * come from the audit log, for as long as that has their entries.
  */
-final class TokenLineage {
+public final class TokenLineage {
     private static final String CREATION = "POST /v1/tokens";
     private static final Pattern NAME = Pattern.compile("\"name\":\"([^\"]+)\"");
 
@@ -25,7 +25,7 @@ final class TokenLineage {
     /** By token name; includes revoked tokens that the audit log still mentions. */
     private final Map<String, String> creators = new HashMap<>();
 
-    TokenLineage(ControlState state) {
+    public TokenLineage(ControlState state) {
         tokens = state.access().tokens();
         for (AuditEntry entry : state.administration().audit()) {
             if (entry.action().equals(CREATION)) {
@@ -51,7 +51,7 @@ final class TokenLineage {
     }
 
     /** The nearest ancestor that is not known to be revoked. */
-    Optional<String> creatorOf(String name) {
+    public Optional<String> creatorOf(String name) {
         return ancestors(name).stream()
                 .filter(each -> tokens.containsKey(each) || !creators.containsKey(each))
                 .findFirst();
@@ -62,7 +62,7 @@ final class TokenLineage {
      *
      * @param spared a descendant that is left out, together with its own descendants
      */
-    List<String> descendants(String name, String spared) {
+    public List<String> descendants(String name, String spared) {
         return tokens.keySet().stream()
                 .filter(token -> !token.equals(name) && !token.equals(spared))
                 .filter(token ->
