@@ -16,6 +16,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.time.BootTimeClock;
+import io.ashlar.common.version.FormatVersion;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.recovery.SavedState;
@@ -71,6 +72,7 @@ final class RecoveredGroupsTest {
             VolumeId db = create(node, "db");
             metadata.apply(new VolumeCommand.DeleteVolume(deleted, 1));
             ControlState saved = metadata.state();
+            saved = saved.withVersions(saved.versions().withActive(FormatVersion.NEWEST.number()));
             saved =
                     saved.withVolume(
                             saved.volumes().get(db).withLayers(VolumeLayers.FIRST.opened()));
@@ -80,8 +82,7 @@ final class RecoveredGroupsTest {
             append(device, UNKNOWN_GROUP, new ChunkId(new VolumeId(9), 1, 0));
             write(
                     device,
-                    new StoreOp.PutState(
-                            OneNode.GROUP, LearnState.encode(LearnState.INCOMPLETE)));
+                    new StoreOp.PutState(OneNode.GROUP, LearnState.encode(LearnState.INCOMPLETE)));
 
             StoredReplicas stored = new StoredReplicas(device);
             var survey =
