@@ -27,7 +27,7 @@ info:
     of this document increases; ignore unknown fields. Changes with unknown fields or query
     parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
     body.
-  version: 1.14.0
+  version: 1.15.0
   x-ashlar-release: 0.7.0
   license:
     name: Apache License 2.0
@@ -3632,6 +3632,7 @@ components:
         newestFormat: {type: integer, description: The newest format version that any node supports}
         lacking: {type: array, items: {type: integer}, description: The nodes that do not support it}
         nodes: {type: array, items: {$ref: '#/components/schemas/NodeBuild'}}
+        waiting: {anyOf: [{$ref: '#/components/schemas/Condition'}, {type: 'null'}], description: 'Present while this node serves no hosts, because the format version is too old'}
     Finalized:
       type: object
       required: [previous, active]

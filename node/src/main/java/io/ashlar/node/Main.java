@@ -10,7 +10,7 @@ import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.logging.Logging;
 import io.ashlar.node.services.CarrierWatchdog;
 import io.ashlar.node.startup.NativeHeap;
-import io.ashlar.node.startup.NodeAssembly;
+import io.ashlar.node.startup.NodeProcess;
 import io.ashlar.node.startup.Umask;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,14 +40,14 @@ public final class Main {
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, error) -> LOG.error("uncaught exception on {}", thread.getName(), error));
         var reason = new CompletableFuture<OperatorException>();
-        NodeAssembly node;
+        NodeProcess node;
         try {
             NodeConfiguration configuration = ConfigurationFile.read(file(arguments));
             Logging.configure(configuration);
             CarrierWatchdog.start();
             NativeLibraries.prepare(
                     List.of(NativeLibraries.directoryIn(configuration.metadataDirectory())));
-            node = NodeAssembly.start(configuration, reason::complete);
+            node = NodeProcess.start(configuration, reason::complete);
         } catch (OperatorException e) {
             exit(e);
             return;

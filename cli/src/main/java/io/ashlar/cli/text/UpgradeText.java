@@ -54,6 +54,10 @@ public final class UpgradeText {
     }
 
     private static String phase(Schemas.Upgrade upgrade) {
+        Schemas.Condition wait = upgrade.waiting();
+        if (wait != null) {
+            return wait.message() + "; " + wait.remedy();
+        }
         String newest = "format version " + upgrade.newestFormat();
         return switch (upgrade.phase()) {
             case CURRENT -> "none in progress";

@@ -83,6 +83,40 @@ public record NodeOperations(
      * @param acceptsDataLoss whether its fragments are given up
      */
     public void remove(String text, boolean acceptsDataLoss) {
+        try {
+            removeEmpty(text, acceptsDataLoss);
+        } catch (ControlException e) {
+            if (e.is(ControlException.Kind.CONFLICT)
+                    && cluster.localStatus().upgradeWait().isPresent()) {
+                stopWaitingFor(text);
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * A node that is gone can be drained only once the others serve, so they must not wait for its
+     * upgrade. The request still fails, because scripts take success to mean that it is removed.
+     */
+    private void stopWaitingFor(String text) {
+        ControlState state = control.current();
+        NodeRecord node = Lookup.node(state, text);
+        if (!UpgradeWait.awaited(state).contains(node.id()) || cluster.node(text).up()) {
+            return;
+        }
+        boolean isDryRun = ChangeRequest.isCurrentDryRun();
+        if (!isDryRun) {
+            control.submitAsCluster(UpgradeWait.announcement(node, node, UpgradeWait.ABSENT));
+        }
+        throw ControlException.conflict(
+                "in_use",
+                "node %s is still in use, but the upgrade %s for it"
+                        .formatted(text, isDryRun ? "would no longer wait" : "no longer waits"),
+                "once the cluster serves, run 'ashlar node rebuild %s', and then remove it again"
+                        .formatted(text));
+    }
+
+    private void removeEmpty(String text, boolean acceptsDataLoss) {
         ControlState state = control.current();
         for (NodeId joined : state.access().nodeKeys().keySet()) {
             if (text.equals(Integer.toString(joined.value()))

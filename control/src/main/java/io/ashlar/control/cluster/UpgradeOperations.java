@@ -20,7 +20,8 @@ public record UpgradeOperations(ControlAccess control, ClusterOperations cluster
                 UpgradeViews.lacking(state),
                 cluster.views(state).nodes().stream()
                         .map(node -> new Schemas.NodeBuild(node.id(), node.up(), node.build()))
-                        .toList());
+                        .toList(),
+                cluster.localStatus().upgradeWait().orElse(null));
     }
 
     /** Aims at the newest version of any node, so that a refusal names the nodes that lack it. */

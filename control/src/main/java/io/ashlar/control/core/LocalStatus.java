@@ -19,6 +19,11 @@ public interface LocalStatus {
         return isReady();
     }
 
+    /** Present while it runs only Raft and the API, because the format version is too old. */
+    default Optional<Schemas.Condition> upgradeWait() {
+        return Optional.empty();
+    }
+
     /** Names of its components that make no progress; normally empty. */
     List<String> stalled();
 

@@ -4,6 +4,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Health;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
+import io.ashlar.control.checks.conditions.HealthCode;
 import io.ashlar.metadata.cluster.FragmentRedundancy;
 import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.Member;
@@ -84,9 +85,7 @@ public final class HealthRules {
         NodeRecord node = state.nodes().get(member.node());
         return node != null
                 && node.incarnation() == member.incarnation()
-                && (isUp(node) || heard.contains(node.id()))
-                && stalled(node).isEmpty()
-                && !hasFailed(member);
+                && isUp(node, member.device());
     }
 
     /** The nodes whose replicas are in sync and work. */
@@ -127,7 +126,17 @@ public final class HealthRules {
     private boolean isUp(NodeRecord node, DeviceId device) {
         return (isUp(node) || heard.contains(node.id()))
                 && stalled(node).isEmpty()
+                && !isWaiting(node)
                 && !hasFailed(node.id(), device);
+    }
+
+    /** Whether the node runs no data path, because the cluster's format version is too old. */
+    private boolean isWaiting(NodeRecord node) {
+        Schemas.Local answer = answers.get(node.id());
+        return answer != null
+                && answer.conditions() != null
+                && answer.conditions().stream()
+                        .anyMatch(each -> each.code().equals(HealthCode.UPGRADE_WAITING.name()));
     }
 
     /**
@@ -174,6 +183,9 @@ public final class HealthRules {
             return "has lost its device";
         }
         NodeRecord node = state.nodes().get(member.node());
+        if (node != null && isWaiting(node)) {
+            return "waits for the upgrade";
+        }
         return node == null || stalled(node).isEmpty() ? "is down" : "is stalled";
     }
 

@@ -5,6 +5,7 @@ import io.ashlar.backup.store.StorageException;
 import io.ashlar.control.LocalNode;
 import io.ashlar.control.Operations;
 import io.ashlar.control.access.Authenticator;
+import io.ashlar.control.cluster.UpgradeWait;
 import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ControlAccess;
@@ -44,6 +45,17 @@ public final class AdminApi {
                     Map.entry("assumeDetached", ViewPolicy.ASSUME_DETACHED),
                     Map.entry("detached", ViewPolicy.DETACHED),
                     Map.entry("keepOut", ViewPolicy.KEEP_OUT));
+
+    /** What a cluster may need before it can finalize: to lose, readmit or recover a node. */
+    private static final Set<String> CHANGES_WHILE_WAITING =
+            Set.of(
+                    "DELETE /v1/nodes/{node}",
+                    "POST /v1/join-tokens",
+                    "POST /v1/join-tokens/{id}/revoke",
+                    "POST /v1/join",
+                    "POST /v1/witness-certificates",
+                    "POST /v1/recovery/release",
+                    "POST /v1/recovery/finish");
 
     public static final Schemas.Failure INTERNAL_FAILURE =
             new Schemas.Failure(
@@ -173,7 +185,7 @@ public final class AdminApi {
             if (route.method().equals(method)) {
                 authorize(request.caller(), route);
                 checkInput(route, request);
-
+                checkNotWaiting(route);
                 Supplier<ApiResponse> handler =
                         () ->
                                 ProjectContext.call(
@@ -207,6 +219,18 @@ public final class AdminApi {
                         request.method() + " is not possible at " + request.path(),
                         remedy);
         return ApiResponse.json(405, failure).with(allow);
+    }
+
+    private void checkNotWaiting(Route route) {
+        if (!route.method().equals("GET") && !CHANGES_WHILE_WAITING.contains(route.toString())) {
+            operations
+                    .local
+                    .status()
+                    .upgradeWait()
+                    .ifPresent(wait -> {
+                        throw UpgradeWait.refusal(wait);
+                    });
+        }
     }
 
     /** The first that the request selects, of those that the operation has. */

@@ -23,6 +23,7 @@ import io.ashlar.control.checks.SlowChecks;
 import io.ashlar.control.checks.conditions.HealthCode;
 import io.ashlar.control.checks.conditions.Severity;
 import io.ashlar.control.checks.conditions.Subjects;
+import io.ashlar.control.cluster.UpgradeWait;
 import io.ashlar.control.health.LoggedEvents;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;
@@ -336,6 +337,14 @@ class HealthCodesTest extends ApiFixture {
             case NVME_IDS_EXHAUSTED -> exhaustControllerIds();
             case HOST_PATHS_LOST -> losePath();
             case HOST_KEPT_OUT -> keepHostOut();
+            case UPGRADE_WAITING ->
+                    local(
+                            "cluster",
+                            () ->
+                                    List.of(
+                                            UpgradeWait.condition(
+                                                    metadata.state(), true, new NodeId(1))),
+                            List::of);
             case UPGRADE_INCOMPLETE -> {
                 metadata.activate(5);
                 run(new Build("1.0", 1, 5), 1, 2, 3);

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.healing;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.time.Clock;
 import io.ashlar.metadata.MetadataServer;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -121,11 +123,20 @@ public final class VoterLoop {
      * thread. Fails with an {@link IllegalStateException} if there is none to take it.
      */
     public CompletableFuture<Void> remove(NodeId node) {
+        return remove(
+                server,
+                node,
+                process -> faults.isReachable(process) || process.node().equals(self));
+    }
+
+    /** The same, on a node that runs no such loop. */
+    public static CompletableFuture<Void> remove(
+            MetadataServer server, NodeId node, Predicate<ProcessId> isReachable) {
         ControlState state = server.client().state();
         EngineStatus status = server.status();
         TreeSet<NodeId> silent = new TreeSet<>();
         for (NodeRecord record : state.nodes().values()) {
-            if (!faults.isReachable(record.process()) && !record.id().equals(self)) {
+            if (!isReachable.test(record.process())) {
                 silent.add(record.id());
             }
         }

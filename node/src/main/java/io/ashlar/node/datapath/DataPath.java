@@ -162,7 +162,11 @@ public final class DataPath {
     }
 
     public String targetName() {
-        return "iqn.2026-11.io.ashlar:" + configuration.cluster();
+        return targetName(configuration.cluster());
+    }
+
+    public static String targetName(UUID cluster) {
+        return "iqn.2026-11.io.ashlar:" + cluster;
     }
 
     public String subsystemNqn() {

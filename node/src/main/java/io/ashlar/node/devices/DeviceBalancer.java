@@ -121,10 +121,8 @@ public final class DeviceBalancer {
 
     private void balance(ControlState state) throws InterruptedException {
         NodeRecord node = state.nodes().get(self.node());
-        if (node == null
-                || !node.process().equals(self)
-                || state.versions().active() < 2
-                || state.recovery().isOpen()) {
+        if (node == null || !node.process().equals(self) || state.recovery().isOpen()) {
+
             return;
         }
         Set<Optional<DeviceClass>> scopes =

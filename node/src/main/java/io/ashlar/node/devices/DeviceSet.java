@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -128,6 +129,29 @@ public final class DeviceSet implements AutoCloseable {
                 devices.close();
                 directory.withdrawNewClaim();
             }
+        }
+    }
+
+    /**
+     * The devices that {@link #open} would try to open. Writes nothing.
+     *
+     * @throws OperatorException if the disks would refuse the start
+     */
+    public static Set<DeviceId> identify(NodeConfiguration configuration, NodeDirectory directory) {
+        Set<DeviceId> devices = new HashSet<>();
+        try {
+            for (Action action :
+                    DeviceLayout.plan(directory, configuration, MountTable.SYSTEM).values()) {
+                switch (action) {
+                    case Action.Open(DeviceId id) -> devices.add(id);
+                    case Action.OpenWithMovedIndex(DeviceId id, _) -> devices.add(id);
+                    default -> {}
+                }
+            }
+            return devices;
+        } catch (DeviceException e) {
+            directory.withdrawNewClaim();
+            throw OperatorException.start(e);
         }
     }
 
@@ -249,12 +273,7 @@ public final class DeviceSet implements AutoCloseable {
 
     private void placeIndex(Path path) {
         Optional<Path> wanted = configuration.indexDiskOf(path);
-        if (wanted.isPresent() && directory.mayRollBack()) {
-            LOG.warn(
-                    "the index of {} moves at the first start after 'ashlar upgrade finalize'",
-                    path);
-            return;
-        }
+
         if (!IndexLink.target(path).map(Path::getParent).equals(wanted)) {
             checkIndexDirectory(path);
         }
@@ -321,8 +340,7 @@ public final class DeviceSet implements AutoCloseable {
     private DeviceId format(Path path) {
         DeviceConfig config = config(path);
         checkSpace(path, config.reserveBytes());
-        // An older build would not open the further parts.
-        if (configuration.dataDirectories().contains(path) && !directory.mayRollBack()) {
+        if (configuration.dataDirectories().contains(path)) {
             DiskParts.create(path, configuration.limits().deviceBytes());
         }
         DeviceId device = RocksChunkDevice.format(config, random);

@@ -37,6 +37,7 @@ public final class NodeDirectory implements AutoCloseable {
     private static final int RANDOM_BITS = 20;
 
     private static final String DEVICES = "devices";
+    private static final String FORMATS = "formats";
 
     private final Path directory;
     private final FileChannel lockChannel;
@@ -59,7 +60,7 @@ public final class NodeDirectory implements AutoCloseable {
         this.incarnation = new StateFile(directory, "incarnation");
         this.devices = new StateFile(directory, DEVICES);
         this.failures = new StateFile(directory, "failed-devices");
-        this.formats = new StateFile(directory, "formats");
+        this.formats = new StateFile(directory, FORMATS);
     }
 
     /**
@@ -112,15 +113,20 @@ public final class NodeDirectory implements AutoCloseable {
         }
     }
 
-    private void checkFormat() {
-        if (!formats.exists()) {
-            return;
-        }
+    /** The format version that a node has last recorded there. Does not take the lock. */
+    public static int storedFormat(Path directory) {
+        StateFile formats = new StateFile(directory, FORMATS);
         try {
-            format = Integer.parseInt(formats.read("active"));
+            return formats.exists()
+                    ? Integer.parseInt(formats.read("active"))
+                    : FormatVersion.BASELINE;
         } catch (NumberFormatException e) {
             throw formats.damaged("'active' is not a number");
         }
+    }
+
+    private void checkFormat() {
+        format = storedFormat(directory);
         if (format > Build.CURRENT.newestFormat()) {
             throw OperatorException.start(Build.CURRENT.refusal(format));
         }
@@ -140,11 +146,6 @@ public final class NodeDirectory implements AutoCloseable {
     /** The format version that {@link #noteFormat} has made durable. Does not block. */
     public FormatVersion format() {
         return FormatVersion.numbered(format);
-    }
-
-    /** Whether an older build may still be started on this directory, to roll back an upgrade. */
-    public synchronized boolean mayRollBack() {
-        return format == FormatVersion.BASELINE && devices.exists();
     }
 
     private void claim(UUID cluster, NodeId node) throws IOException {

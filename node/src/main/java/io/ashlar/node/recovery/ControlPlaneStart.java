@@ -34,6 +34,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,8 +54,7 @@ public final class ControlPlaneStart {
     private static final Duration RETRY = Duration.ofMillis(500);
 
     private final MetadataFiles files;
-    private final List<ChunkDevice> devices;
-    private final List<Path> absent;
+    private final Devices devices;
     private final DiskExports exports;
     private final ControlPlaneRepair repair;
     private final GenerationGuard guard;
@@ -73,17 +74,28 @@ public final class ControlPlaneStart {
     private List<ExportDirectory> discardedExports = List.of();
 
     /**
-     * @param devices the working devices; no group uses them yet
+     * A node's devices. An ordinary restart needs only their ids, so they may be opened on demand.
+     *
+     * @param ids of the working devices
+     * @param working no group uses them yet
      * @param absent the directories of devices that have not failed, but cannot be opened
+     */
+    public record Devices(
+            Set<DeviceId> ids, Supplier<List<ChunkDevice>> working, Supplier<List<Path>> absent) {
+        public static Devices of(List<ChunkDevice> working, List<Path> absent) {
+            return new Devices(
+                    working.stream().map(ChunkDevice::id).collect(Collectors.toSet()),
+                    () -> working,
+                    () -> absent);
+        }
+    }
+
+    /**
      * @throws OperatorException if the node must not start
      */
     public static ControlPlaneStart prepare(
-            Clock clock,
-            NodeConfiguration node,
-            MetadataConfig config,
-            List<ChunkDevice> devices,
-            List<Path> absent) {
-        ControlPlaneStart start = new ControlPlaneStart(node, config, devices, absent);
+            Clock clock, NodeConfiguration node, MetadataConfig config, Devices devices) {
+        ControlPlaneStart start = new ControlPlaneStart(node, config, devices);
         try {
             if (!Files.exists(start.files.rejoinMarker())) {
                 start.resume();
@@ -101,16 +113,11 @@ public final class ControlPlaneStart {
         return start;
     }
 
-    private ControlPlaneStart(
-            NodeConfiguration node,
-            MetadataConfig config,
-            List<ChunkDevice> devices,
-            List<Path> absent) {
+    private ControlPlaneStart(NodeConfiguration node, MetadataConfig config, Devices devices) {
         this.config = config;
-        this.absent = absent;
         this.devices = devices;
         this.files = new MetadataFiles(node.metadataDirectory());
-        this.exports = DiskExports.read(node, deviceIds());
+        this.exports = DiskExports.read(node, devices.ids());
         this.known = exports.newest();
         this.exportGeneration = known.recovery().generation();
         this.hasExport = known.isFounded();
@@ -123,10 +130,6 @@ public final class ControlPlaneStart {
         this.guard = new GenerationGuard(files, repair, peers);
         this.history = new HistoryCheck(config.node(), repair, exports);
         this.newerData = new NewerData(node);
-    }
-
-    private Set<DeviceId> deviceIds() {
-        return devices.stream().map(ChunkDevice::id).collect(Collectors.toSet());
     }
 
     /** Writes the rejoin marker if the Raft log has gone back in time. */
@@ -143,7 +146,8 @@ public final class ControlPlaneStart {
         boolean isNewNode =
                 stored.isEmpty()
                         && !isVoter()
-                        && devices.stream().allMatch(device -> device.groups().isEmpty());
+                        && devices.working().get().stream()
+                                .allMatch(device -> device.groups().isEmpty());
         if (isNewNode && !answers.isEmpty()) {
             generation = answers.lastKey();
             return;
@@ -166,7 +170,7 @@ public final class ControlPlaneStart {
         Optional<ControlState> exported =
                 Optional.of(known).filter(_ -> exportGeneration == generation);
         if (generation == 0
-                || devices.isEmpty()
+                || devices.ids().isEmpty()
                 || exported.filter(state -> lateDevices(state).isEmpty()).isPresent()) {
             return;
         }
@@ -202,15 +206,16 @@ public final class ControlPlaneStart {
     /** Those that this node has not registered, and that have no export of this generation. */
     private List<ChunkDevice> lateDevices(ControlState state) {
         NodeRecord self = state.nodes().get(config.node());
-        return devicesWithoutExport().stream()
-                .filter(device -> self == null || !self.devices().contains(device.id()))
-                .toList();
+        return devicesWithoutExport(id -> self == null || !self.devices().contains(id));
     }
 
-    private List<ChunkDevice> devicesWithoutExport() {
-        return devices.stream()
-                .filter(device -> !exports.hasExport(device.id(), generation))
-                .toList();
+    private List<ChunkDevice> devicesWithoutExport(Predicate<DeviceId> isSelected) {
+        Predicate<DeviceId> matches = isSelected.and(id -> !exports.hasExport(id, generation));
+        return devices.ids().stream().noneMatch(matches)
+                ? List.of()
+                : devices.working().get().stream()
+                        .filter(device -> matches.test(device.id()))
+                        .toList();
     }
 
     private Optional<ControlState> storedState() {
@@ -299,10 +304,10 @@ public final class ControlPlaneStart {
             }
             history.check(generation, leader, state);
             if (generation > ownGeneration) {
-                NewerData.checkNoneIsAbsent(absent);
+                NewerData.checkNoneIsAbsent(devices.absent().get());
             }
         } else if (history.hasHistory()) {
-            history.checkMayDiscard(repair.stateOf(generation, leader), deviceIds());
+            history.checkMayDiscard(repair.stateOf(generation, leader), devices.ids());
         }
         List<Voter> voters = repair.withdraw(generation, leader);
         if (generation > 0 || mayDiscard) {
@@ -313,7 +318,7 @@ public final class ControlPlaneStart {
     }
 
     private void adopt(ControlState state, boolean mayDiscard) {
-        for (ChunkDevice device : devices) {
+        for (ChunkDevice device : devices.working().get()) {
             StoredReplicas replicas = new StoredReplicas(device);
             if (mayDiscard) {
                 replicas.discardNewer(state, history.divergesFrom(state));
@@ -331,9 +336,9 @@ public final class ControlPlaneStart {
                 exportGeneration == generation
                         ? List.of()
                         : Lineage.missingChanges(known, recovered);
-        newerData.checkRejoin(devices, changes, recovered);
+        newerData.checkRejoin(devices.working().get(), changes, recovered);
         // A recovery registers every surveyed device, but reads only one export of each node.
-        checkLateDevices(devicesWithoutExport(), recovered);
+        checkLateDevices(devicesWithoutExport(_ -> true), recovered);
     }
 
     public MetadataConfig config() {

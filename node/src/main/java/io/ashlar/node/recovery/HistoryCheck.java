@@ -98,8 +98,7 @@ final class HistoryCheck {
             return;
         }
         try {
-            if (state.versions().active() >= Timeline.FORMAT_VERSION
-                    && !state.history().diverged().contains(self)) {
+            if (!state.history().diverged().contains(self)) {
                 repair.submit(generation, peer, state, new ClusterCommand.ReportDivergence(self));
             }
         } catch (IOException e) {

@@ -59,6 +59,28 @@ public final class StoppedNode implements AutoCloseable {
         }
     }
 
+    /**
+     * Whether a node has the Raft log of a founded cluster, or else a state export in a format
+     * version that is too old to serve.
+     *
+     * @throws OperatorException if the node runs
+     */
+    public static boolean mayHaveOldState(NodeConfiguration configuration) {
+        ControlPlaneRepair repair =
+                repair(configuration, new MetadataFiles(configuration.metadataDirectory()).raft());
+        if (repair.storedGeneration().isEmpty()) {
+            return ExportDirectory.newestOf(configuration)
+                    .filter(export -> export.state().versions().isTooOldToServe())
+                    .isPresent();
+        }
+        try (NodeDirectory locked = configuration.openDirectory()) {
+            locked.withdrawNewClaim();
+            return repair.readLog().isPresent();
+        } catch (IOException _) {
+            return true; // the engine reports a damaged log when it starts
+        }
+    }
+
     private void open(Path path, Path nativeDirectory) {
         try {
             Optional<DeviceId> id = RocksChunkDevice.identify(path);
@@ -147,7 +169,7 @@ public final class StoppedNode implements AutoCloseable {
                 throw new IOException(
                         "this witness has not rejoined yet, so the log may be an earlier image");
             }
-            ControlPlaneRepair repair = repair(files.raft());
+            ControlPlaneRepair repair = repair(configuration, files.raft());
             Optional<StateExport> log = repair.readLog();
             if (log.isPresent()
                     && log.get().state().timeline().divergesFrom(repair.storedTimeline())) {
@@ -165,7 +187,7 @@ public final class StoppedNode implements AutoCloseable {
         hasBegun = true;
         try {
             Path draft = files.directory().resolve("raft.draft-" + state.recovery().generation());
-            repair(draft).createLog(state);
+            repair(configuration, draft).createLog(state);
             files.setRaftAside();
             Files.move(draft, files.raft(), StandardCopyOption.ATOMIC_MOVE);
             files.delete(files.rejoinMarker());
@@ -176,7 +198,7 @@ public final class StoppedNode implements AutoCloseable {
         devices.forEach(device -> new StoredReplicas(device).adopt(state));
     }
 
-    private ControlPlaneRepair repair(Path raft) {
+    private static ControlPlaneRepair repair(NodeConfiguration configuration, Path raft) {
         MetadataConfig config =
                 new MetadataConfig(
                         configuration.node(),

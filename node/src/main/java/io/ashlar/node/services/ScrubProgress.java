@@ -105,7 +105,7 @@ public final class ScrubProgress {
         }
         ControlState state = metadata.state();
         long job = lastEndedJob(state);
-        if (state.versions().active() >= 2 && (++ticks >= TICKS_PER_REPORT || job != jobReported)) {
+        if (++ticks >= TICKS_PER_REPORT || job != jobReported) {
             jobReported = job;
             ticks = 0;
             shard.schedule(TICK_NANOS / 2, this::report); // once the statuses are fresh

@@ -3,11 +3,11 @@ package io.ashlar.node.startup;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Reason;
 import io.ashlar.common.Shard;
+import io.ashlar.common.version.FormatVersion;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.cluster.NodeRecord;
-import io.ashlar.metadata.cluster.NodeTraits;
 import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.model.Command;
@@ -118,12 +118,16 @@ final class ClusterBootstrap {
             return;
         }
         int format = state.versions().newestOfAll(state.nodes().keySet());
+        if (format < FormatVersion.PREVIOUS.number()) {
+            warnOnce(
+                    "some nodes run an old release; upgrade those that 'ashlar upgrade status' names");
+            return;
+        }
         if (!state.isFounded() && format > state.versions().active()) {
             submit(new ClusterCommand.FinalizeUpgrade(format));
             return;
         }
-        if (format >= NodeTraits.FORMAT_VERSION
-                && state.nodes().values().stream().anyMatch(ClusterBootstrap::lacksTraits)) {
+        if (state.nodes().values().stream().anyMatch(ClusterBootstrap::lacksTraits)) {
             return;
         }
         submit(firstPool(state));

@@ -6,7 +6,6 @@ import io.ashlar.common.LogMarkers;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.RandomSource;
-import io.ashlar.common.Reason;
 import io.ashlar.common.Shard;
 import io.ashlar.common.preflight.Finding;
 import io.ashlar.common.time.BootTimeClock;
@@ -39,7 +38,6 @@ import io.ashlar.http.routes.AdminApi;
 import io.ashlar.http.support.Diagnostics;
 import io.ashlar.iscsi.IscsiTarget;
 import io.ashlar.metadata.MetadataClient;
-import io.ashlar.metadata.MetadataConfig;
 import io.ashlar.metadata.MetadataServer;
 import io.ashlar.metadata.cluster.Compression;
 import io.ashlar.metadata.cluster.Pool;
@@ -62,7 +60,6 @@ import io.ashlar.node.identity.NodeDirectory;
 import io.ashlar.node.logging.PlacementLog;
 import io.ashlar.node.metrics.Metrics;
 import io.ashlar.node.recovery.ControlPlaneStart;
-import io.ashlar.node.recovery.MetadataFiles;
 import io.ashlar.node.recovery.StateExports;
 import io.ashlar.node.services.DataLaneHealth;
 import io.ashlar.node.services.KeyRing;
@@ -82,21 +79,16 @@ import io.ashlar.replication.transport.LinkStatus;
 import io.ashlar.replication.transport.Shards;
 import io.ashlar.replication.transport.TcpTransport;
 import io.ashlar.replication.transport.Ucx;
-import io.ashlar.security.NodeCredentials;
 import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.HostProtocol;
 import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.VolumeMoves;
 import io.ashlar.volume.VolumeSnapshots;
 import io.ashlar.volume.service.VolumeNode;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -123,59 +115,47 @@ import org.slf4j.LoggerFactory;
  * targets, API               last, because clients connect to them
  * </pre>
  */
-public final class NodeAssembly implements AutoCloseable {
+final class NodeAssembly {
     private static final Logger LOG = LoggerFactory.getLogger(NodeAssembly.class);
     private static final Duration CONTROL_TICK = Duration.ofSeconds(1);
     private static final long DEVICE_WATCH_NANOS = 250_000_000L;
 
     private final NodeConfiguration configuration;
     private final Consumer<OperatorException> fatal;
+    private final Runnable onTooOld;
     private final LocalChecks checks;
-    private final BootTimeClock clock = new BootTimeClock();
-    private final Environment env = Environment.system(clock::nanos);
-    private final RandomSource random = env.random();
-    private final TaskRunner tasks = new TaskRunner(env.clock());
-
-    /** The started components, most recent first. */
-    private final Deque<Step> started = new ArrayDeque<>();
-
-    private record Step(String name, AutoCloseable undo) {}
-
-    private NodeAssembly(NodeConfiguration configuration, Consumer<OperatorException> fatal) {
-        this.configuration = configuration;
-        this.fatal = fatal;
-        checks = new LocalChecks(configuration.node());
-    }
+    private final Components components;
+    private final BootTimeClock clock;
+    private final Environment env;
+    private final RandomSource random;
+    private final TaskRunner tasks;
 
     /**
-     * Starts a node.
-     *
-     * @param fatal called with the reason when the running node must exit; on any thread, possibly
-     *     more than once
-     * @throws OperatorException if it cannot start; started components are stopped first
+     * @param fatal called with the reason when the running node must exit
+     * @param onTooOld called if the cluster's format version turns out to be too old to serve
      */
-    public static NodeAssembly start(
-            NodeConfiguration configuration, Consumer<OperatorException> fatal) {
-        NodeAssembly node = new NodeAssembly(configuration, fatal);
-        boolean complete = false;
-        try {
-            node.start();
-            complete = true;
-            return node;
-        } finally {
-            if (!complete) {
-                node.close();
-            }
-        }
+    NodeAssembly(
+            NodeConfiguration configuration,
+            Components components,
+            Consumer<OperatorException> fatal,
+            Runnable onTooOld) {
+        this.configuration = configuration;
+        this.components = components;
+        this.fatal = fatal;
+        this.onTooOld = onTooOld;
+        checks = new LocalChecks(configuration.node());
+        clock = components.clock;
+        env = components.env;
+        random = env.random();
+        tasks = components.tasks;
     }
 
     private <T extends AutoCloseable> T opened(String name, T part) {
-        started.push(new Step(name, part));
-        return part;
+        return components.opened(name, part);
     }
 
     private void run(Task task) {
-        opened(task.name(), tasks.start(task));
+        components.run(task);
     }
 
     /** What a node has before it talks to others. */
@@ -190,9 +170,6 @@ public final class NodeAssembly implements AutoCloseable {
             KeyRing keys,
             Optional<NodeSecurity> security) {}
 
-    private record Control(
-            ControlPlaneStart start, MetadataServer server, MetadataClient metadata) {}
-
     /**
      * @param shard runs the control loops
      */
@@ -203,24 +180,33 @@ public final class NodeAssembly implements AutoCloseable {
             StallWatchdog stalls,
             Shard shard) {}
 
-    private void start() {
+    /**
+     * @throws OperatorException if the node cannot start
+     */
+    void start() {
         Base base = openBase();
-        Control control = startControlPlane(base);
+        ControlPlane control = startControlPlane(base);
+        ControlState stored = control.metadata().state();
+        if (stored.isFounded() && stored.versions().isTooOldToServe()) {
+            onTooOld.run(); // as after a recovery from an old state export
+            return;
+        }
+        startExports(base, control);
         Data data = startDataPath(base, control);
-        followState(base, control.metadata, data);
+        followState(base, control.metadata(), data);
         startGroupsAndVolumes(base, control, data);
-        Registration registration = register(base, control.metadata, data.shard);
+        Registration registration = register(base, control.metadata(), data.shard);
         VoterLoop votes = startControlLoops(control, data);
-        startSchedulers(base.self, control.metadata, data);
-        DiskMonitor disks = startDiskTasks(base, control.metadata, data.path.groups());
+        startSchedulers(base.self, control.metadata(), data);
+        DiskMonitor disks = startDiskTasks(base, control.metadata(), data.path.groups());
         serve(base, control, data, registration, votes, disks);
 
         VolumeMoves moves = data.path.volumes().moves();
         var shutdown =
                 new GracefulShutdown(
                         base.self,
-                        control.metadata,
-                        control.server,
+                        control.metadata(),
+                        control.server(),
                         data.path.groups(),
                         moves,
                         clock::nanos);
@@ -252,33 +238,24 @@ public final class NodeAssembly implements AutoCloseable {
         return new Base(descriptors, health, ucx, bootId, directory, devices, self, keys, security);
     }
 
-    private Control startControlPlane(Base base) {
-        var config = metadataConfig(base.bootId, base.security.map(NodeSecurity::credentials));
-        var start =
-                ControlPlaneStart.prepare(
-                        clock,
-                        configuration,
-                        config,
-                        base.devices.working(),
-                        base.devices.absent());
-        MetadataServer server = opened("control plane", startMetadata(start));
-        if (!start.isVoter()) {
-            server.follow();
-        }
-        MetadataClient metadata = server.client();
-        opened("rejoin", start.endRejoinWhenRegistered(metadata, base.self)::run);
+    private ControlPlane startControlPlane(Base base) {
+        var devices = ControlPlaneStart.Devices.of(base.devices.working(), base.devices.absent());
+        return ControlPlane.start(components, configuration, base.self, base.security, devices);
+    }
+
+    private void startExports(Base base, ControlPlane control) {
+        MetadataServer server = control.server();
+        MetadataClient metadata = control.metadata();
         LongSupplier term = () -> server.status().term();
         var exports =
                 new StateExports(configuration, base.self, metadata, term, base.devices::all, env);
         opened("backups", exports.start(tasks));
         base.health.add(() -> checks.backups(exports.problems()));
         base.health.add(() -> checks.stateSnapshots(server.snapshotProblem()));
-        base.security.ifPresent(part -> run(part.task(metadata)));
-        return new Control(start, server, metadata);
     }
 
-    private Data startDataPath(Base base, Control control) {
-        MetadataClient metadata = control.metadata;
+    private Data startDataPath(Base base, ControlPlane control) {
+        MetadataClient metadata = control.metadata();
         Shards loops = opened("loops", Shards.create(configuration.eventLoops(), "ashlar"));
         Shards otherShards = opened("shards", Shards.create(2, "node"));
         EventLoopShard liveness = otherShards.get(0);
@@ -294,7 +271,7 @@ public final class NodeAssembly implements AutoCloseable {
         SocketBuffers sockets = new SocketBuffers(SocketBuffers.LIMITS);
         opened("socket buffers", sockets.start(shard)::run);
 
-        UUID generation = Generation.id(configuration.cluster(), control.start.generation());
+        UUID generation = Generation.id(configuration.cluster(), control.start().generation());
         var tls = base.security.map(part -> part.transport(metadata));
         var shared = new DataPath.Shared(clock, random, base.keys, images, sockets);
         var node =
@@ -312,9 +289,9 @@ public final class NodeAssembly implements AutoCloseable {
         var path = new DataPath(node, shared, threads);
         TcpTransport transport = opened("transport", path.transport());
         startTransport(transport);
-        StallDetector detector = stallDetector(control.server, loops, liveness, shard);
+        StallDetector detector = stallDetector(control.server(), loops, liveness, shard);
         var stalls =
-                new StallWatchdog(detector, transport::suspendLiveness, control.server::stepDown);
+                new StallWatchdog(detector, transport::suspendLiveness, control.server()::stepDown);
         run(stalls.task());
         return new Data(path, shared, repositories, stalls, shard);
     }
@@ -330,8 +307,8 @@ public final class NodeAssembly implements AutoCloseable {
         watch.accept("placement log", placementLog::onState);
     }
 
-    private void startGroupsAndVolumes(Base base, Control control, Data data) {
-        MetadataClient metadata = control.metadata;
+    private void startGroupsAndVolumes(Base base, ControlPlane control, Data data) {
+        MetadataClient metadata = control.metadata();
         ReplicationNode groups = data.path.groups();
         TcpTransport transport = data.path.transport();
         LocalHealth health = base.health;
@@ -352,11 +329,7 @@ public final class NodeAssembly implements AutoCloseable {
         health.add(() -> SlowChecks.of(groups.latencies().slowness().components()));
         health.add(() -> DataLaneHealth.conditions(metadata.state(), groups, transport));
         health.add(() -> SlowChecks.ofHung(groups.latencies().slowness().hangs().verdicts()));
-        var generation = control.start.generation();
-        run(
-                control.start
-                        .guard()
-                        .task(metadata, generation, groups::isReachable, NodeAssembly::halt));
+        run(control.generationCheck(groups::isReachable));
         data.path.volumes().start();
         opened("volumes", data.path.volumes()::stop);
     }
@@ -374,13 +347,14 @@ public final class NodeAssembly implements AutoCloseable {
                         configuration.layout(),
                         base.devices::classes,
                         shard,
-                        fatal);
+                        fatal,
+                        onTooOld);
         opened("registration", registration.start()::run);
         watch(base.devices, registration, shard);
         return registration;
     }
 
-    private VoterLoop startControlLoops(Control control, Data data) {
+    private VoterLoop startControlLoops(ControlPlane control, Data data) {
         ReplicationNode groups = data.path.groups();
         var loop =
                 new ControlLoop(
@@ -388,7 +362,7 @@ public final class NodeAssembly implements AutoCloseable {
                         clock,
                         env::millis,
                         data.shard,
-                        control.metadata,
+                        control.metadata(),
                         groups.faults(),
                         moveByPlan(data.path.volumes(), data.shard),
                         CONTROL_TICK,
@@ -396,10 +370,10 @@ public final class NodeAssembly implements AutoCloseable {
         opened("control loop", loop.start()::run);
         var votes =
                 new VoterLoop(
-                        clock, data.shard, control.server, configuration.node(), groups.faults());
+                        clock, data.shard, control.server(), configuration.node(), groups.faults());
         opened("votes", votes.start()::run);
         if (configuration.bootstrap()) {
-            var bootstrap = new ClusterBootstrap(control.metadata, configuration, data.shard);
+            var bootstrap = new ClusterBootstrap(control.metadata(), configuration, data.shard);
             opened("founding", bootstrap.start()::run);
         }
         return votes;
@@ -455,12 +429,12 @@ public final class NodeAssembly implements AutoCloseable {
     /** Starts the targets and the API, with the meters that the API reports. */
     private void serve(
             Base base,
-            Control control,
+            ControlPlane control,
             Data data,
             Registration registration,
             VoterLoop votes,
             DiskMonitor disks) {
-        MetadataClient metadata = control.metadata;
+        MetadataClient metadata = control.metadata();
         ReplicationNode groups = data.path.groups();
         VolumeNode volumes = data.path.volumes();
         DeviceSet devices = base.devices;
@@ -491,7 +465,7 @@ public final class NodeAssembly implements AutoCloseable {
                 new LocalNode(
                         base.self,
                         clock,
-                        new NodeRaft(control.server, votes),
+                        new NodeRaft(control.server(), votes::remove),
                         new NodeDevices(
                                 devices, groups, registration, metrics, disks, usage, nearlyFull),
                         new NodeStatus(data.path, data.stalls, rebuilds, base.health),
@@ -552,7 +526,7 @@ public final class NodeAssembly implements AutoCloseable {
      * A failure is harmless and is retried on the next state: the Raft log also stops an older
      * build.
      */
-    private static void noteFormat(NodeDirectory directory, ControlState state) {
+    static void noteFormat(NodeDirectory directory, ControlState state) {
         try {
             directory.noteFormat(state.versions().active());
         } catch (OperatorException e) {
@@ -607,39 +581,10 @@ public final class NodeAssembly implements AutoCloseable {
      * Halts the process, because a component can no longer keep its guarantees and a graceful
      * shutdown would give it time to violate them. The supervisor restarts the node.
      */
-    private static void halt(String reason) {
+    static void halt(String reason) {
         LOG.error(LogMarkers.LAST_MESSAGE, "halting: {}", reason);
         System.err.println("ashlar-node: halting: " + reason);
         Runtime.getRuntime().halt(OperatorException.EXIT_START);
-    }
-
-    private MetadataConfig metadataConfig(UUID bootId, Optional<NodeCredentials> credentials) {
-
-        return new MetadataConfig(
-                configuration.node(),
-                configuration.cluster(),
-                new MetadataFiles(configuration.metadataDirectory()).raft(),
-                configuration.addresses().raft().toString(),
-                configuration.raftVoters(),
-                configuration.bootstrap(),
-                bootId,
-                MetadataConfig.Timing.DEFAULT,
-                reason -> halt("the control plane has stopped: " + reason),
-                credentials);
-    }
-
-    private static MetadataServer startMetadata(ControlPlaneStart start) {
-        Path directory = start.config().directory();
-        try {
-            Files.createDirectories(directory);
-            return MetadataServer.start(start.config(), start.generation());
-        } catch (io.ashlar.metadata.engine.EngineException e) {
-            throw OperatorException.start(e);
-        } catch (IOException e) {
-            throw OperatorException.start(
-                    directory + " cannot be created: " + Reason.of(e) + "; check its disk and mode",
-                    e);
-        }
     }
 
     private static String joined(List<HostPort> portals) {
@@ -652,15 +597,6 @@ public final class NodeAssembly implements AutoCloseable {
         } catch (Ucx.Unavailable e) {
             throw OperatorException.configuration(
                     configuration.file() + ": transport: " + e.reason() + ", or choose 'tcp'");
-        }
-    }
-
-    /** Starts a component that listens; it reports a port that it cannot bind, with the remedy. */
-    private <T extends AutoCloseable> T listening(String name, Supplier<T> start) {
-        try {
-            return opened(name, start.get());
-        } catch (IllegalStateException e) {
-            throw OperatorException.start(e);
         }
     }
 
@@ -693,10 +629,12 @@ public final class NodeAssembly implements AutoCloseable {
                 new Diagnostics(configuration.file(), configuration.log().file(), env.wallClock());
         AdminApi api = new AdminApi(operations, peers, diagnostics::addTo);
         HostPort address = configuration.addresses().api();
-        listening("interface", () -> ApiServer.start(api, clock, address, connectionsMax));
+        components.listening(
+                "interface", () -> ApiServer.start(api, clock, address, connectionsMax));
         configuration
                 .nbd()
-                .ifPresent(at -> listening("NBD server", () -> NbdServer.start(api, clock, at)));
+                .ifPresent(at ->
+                        components.listening("NBD server", () -> NbdServer.start(api, clock, at)));
         health.add(operations.storage.pathWatch::conditions);
         run(operations.storage.pathWatch.task(operations.storage.paths::local));
         run(operations.monitoring.eventRecorder.task());
@@ -721,11 +659,13 @@ public final class NodeAssembly implements AutoCloseable {
         return new Targets(
                 configuration.layout().isWitness()
                         ? Optional.empty()
-                        : Optional.of(listening("iSCSI target", iscsi)),
+                        : Optional.of(components.listening("iSCSI target", iscsi)),
                 configuration
                         .addresses()
                         .nvme()
-                        .map(at -> listening("NVMe target", () -> path.startNvme(at, nvmeMax))));
+                        .map(at ->
+                                components.listening(
+                                        "NVMe target", () -> path.startNvme(at, nvmeMax))));
     }
 
     private record Targets(Optional<IscsiTarget> iscsi, Optional<NvmeTarget> nvme) {
@@ -742,22 +682,5 @@ public final class NodeAssembly implements AutoCloseable {
             tcp.removeAll(Set.copyOf(target.rdmaAssociations()));
             return tcp;
         }
-    }
-
-    /**
-     * Stops the components in reverse order. A failure to stop one does not stop the rest from
-     * closing.
-     */
-    @Override
-    public synchronized void close() {
-        long begun = clock.nanos();
-        for (Step step = started.poll(); step != null; step = started.poll()) {
-            try {
-                step.undo().close();
-            } catch (Exception e) {
-                LOG.warn("{} failed to stop: {}", step.name(), e.toString());
-            }
-        }
-        LOG.info("stopped within {}", Duration.ofNanos(clock.nanos() - begun));
     }
 }

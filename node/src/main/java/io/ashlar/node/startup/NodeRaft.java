@@ -4,13 +4,14 @@ import io.ashlar.common.NodeId;
 import io.ashlar.control.core.LocalRaft;
 import io.ashlar.metadata.MetadataServer;
 import io.ashlar.metadata.engine.Voter;
-import io.ashlar.metadata.healing.VoterLoop;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The control plane's view of this node's Raft server. */
-record NodeRaft(MetadataServer server, VoterLoop votes) implements LocalRaft {
+record NodeRaft(MetadataServer server, Function<NodeId, CompletableFuture<Void>> removal)
+        implements LocalRaft {
     @Override
     public long term() {
         return server.status().term();
@@ -28,6 +29,6 @@ record NodeRaft(MetadataServer server, VoterLoop votes) implements LocalRaft {
 
     @Override
     public CompletableFuture<Void> takeOut(NodeId node) {
-        return votes.remove(node);
+        return removal.apply(node);
     }
 }

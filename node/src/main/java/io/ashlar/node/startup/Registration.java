@@ -4,6 +4,7 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.version.Build;
+import io.ashlar.common.version.FormatVersion;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
@@ -47,16 +48,19 @@ final class Registration {
     private final Supplier<Map<DeviceId, ReportedClass>> classes;
     private final Shard shard;
     private final Consumer<OperatorException> fatal;
+    private final Runnable onTooOld;
     private boolean hasCaughtUp;
     private boolean submitted;
     private boolean registered;
     private boolean ended;
-    private boolean hasReportedRdma;
+
     private String lastWarning = "";
 
     /**
-     * @param rdmaPortals registered after the record, once the format version allows it
+     * @param rdmaPortals registered after the record, once a new cluster has finalized
      * @param fatal called once, on the shard, when this process must exit
+     * @param onTooOld called instead of registering if the cluster's format version is too old to
+     *     serve
      */
     Registration(
             MetadataClient metadata,
@@ -66,7 +70,8 @@ final class Registration {
             NodeLayout layout,
             Supplier<Map<DeviceId, ReportedClass>> classes,
             Shard shard,
-            Consumer<OperatorException> fatal) {
+            Consumer<OperatorException> fatal,
+            Runnable onTooOld) {
         this.metadata = metadata;
         this.cluster = cluster;
         this.record = record;
@@ -76,6 +81,7 @@ final class Registration {
         this.classes = classes;
         this.shard = shard;
         this.fatal = fatal;
+        this.onTooOld = onTooOld;
     }
 
     /** Call once, from any thread. Returns an action that stops it. */
@@ -102,12 +108,21 @@ final class Registration {
                                     + "; correct 'cluster' or the voters' addresses"));
             return;
         }
+        if (state.isFounded() && state.versions().isTooOldToServe()) {
+            if (hasCaughtUp) {
+                ended = true;
+                onTooOld.run();
+            } else {
+                catchUp();
+            }
+            return;
+        }
         NodeRecord shown = state.nodes().get(record.id());
         boolean isShown = shown != null && shown.incarnation() == record.incarnation();
         boolean hasOthers =
                 shown != null
                         && !(shown.deviceBytes().equals(record.deviceBytes())
-                                && (!hasTraits(state) || shown.traits().equals(traits(state)))
+                                && (!isFinalized(state) || shown.traits().equals(traits(state)))
                                 && Build.CURRENT.equals(
                                         state.versions().builds().get(record.id())));
         if (isShown && registered && hasOthers) {
@@ -118,10 +133,7 @@ final class Registration {
             if (hasOthers) {
                 submit();
             }
-            if (!hasTraits(state) && state.isFounded() && !layout.equals(NodeLayout.NONE)) {
-                LOG.warn(
-                        "the site and the device classes apply only after 'ashlar upgrade finalize'");
-            }
+
         } else if (!isShown && registered) {
             end(
                     OperatorException.start(
@@ -142,13 +154,8 @@ final class Registration {
     }
 
     private void setRdmaPortals(ControlState state) {
-        Command command = new ClusterCommand.SetRdmaPortals(record.process(), rdmaPortals);
-        if (state.versions().active() < command.formatVersion()) {
-            if (!hasReportedRdma && state.isFounded()) { // a new cluster finalizes by itself
-                hasReportedRdma = true;
-                LOG.warn("hosts cannot discover the RDMA portals until 'ashlar upgrade finalize'");
-            }
-        } else if (!submitted) {
+        if (isFinalized(state) && !submitted) {
+            Command command = new ClusterCommand.SetRdmaPortals(record.process(), rdmaPortals);
             submitted = true;
             metadata.submit(command, shard, _ -> retryLater());
         }
@@ -230,23 +237,17 @@ final class Registration {
                                 ? new ClusterCommand.ReturnNode(record)
                                 : new ClusterCommand.RegisterNode(record),
                         Build.CURRENT);
-        if (hasTraits(state)) {
+        if (isFinalized(state)) {
             metadata.submit(
                     new ClusterCommand.DescribeNode(announce, traits(state)),
                     shard,
                     this::onOutcome);
         } else if (!layout.isWitness()) {
             metadata.submit(announce, shard, this::onOutcome);
-        } else if (state.isFounded()) {
-            end(
-                    OperatorException.start(
-                            "a witness needs format version "
-                                    + NodeTraits.FORMAT_VERSION
-                                    + "; upgrade all nodes, and run 'ashlar upgrade finalize'"));
         } else {
             // The founders wait for all voters, and this one cannot register in an older version.
             metadata.submit(
-                    new ClusterCommand.FinalizeUpgrade(NodeTraits.FORMAT_VERSION),
+                    new ClusterCommand.FinalizeUpgrade(FormatVersion.PREVIOUS.number()),
                     shard,
                     outcome -> {
                         if (outcome instanceof Outcome.Rejected rejected) {
@@ -257,8 +258,9 @@ final class Registration {
         }
     }
 
-    private static boolean hasTraits(ControlState state) {
-        return state.versions().active() >= NodeTraits.FORMAT_VERSION;
+    /** A new cluster begins in the first format version, which has no traits and RDMA portals. */
+    private static boolean isFinalized(ControlState state) {
+        return !state.versions().isTooOldToServe();
     }
 
     private NodeTraits traits(ControlState state) {

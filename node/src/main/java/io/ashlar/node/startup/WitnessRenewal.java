@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the servers renew a witness's certificate, and erases a CA key from format version 3. Only
- * {@link #conditions} is thread-safe.
+ * Has the servers renew a witness's certificate, and erases a CA key that an old release gave it.
+ * Only {@link #conditions} is thread-safe.
  */
 final class WitnessRenewal {
     /** In the metadata directory: the servers' API addresses, for a start without a certificate. */
@@ -104,7 +104,7 @@ final class WitnessRenewal {
         // A server whose configuration wrongly says 'witness' cannot register, and needs its key.
         if ((!isKeyErased || directory.hasCaKey())
                 && state.isWitness(configuration.node())
-                && state.versions().active() >= NodeCredentials.WITNESS_WITHOUT_CA_KEY_FORMAT) {
+                && !state.versions().isTooOldToServe()) {
             eraseCaKey();
         }
         if (clock.nanos() - nextAttemptNanos >= 0 && attemptRenewal()) {

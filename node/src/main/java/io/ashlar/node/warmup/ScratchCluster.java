@@ -53,7 +53,7 @@ final class ScratchCluster implements AutoCloseable {
     private final MetadataServer controlPlane = MetadataServer.startLocal(new NodeId(OWNER));
     private final SortedMap<Integer, ScratchNode> nodes = new TreeMap<>();
     private final CompletableFuture<String> failure = new CompletableFuture<>();
-    private FormatVersion format = FormatVersion.OLDEST;
+    private FormatVersion format = FormatVersion.NEWEST;
     private long volume;
 
     /**
@@ -76,9 +76,7 @@ final class ScratchCluster implements AutoCloseable {
             startNode(node);
             submit(new ClusterCommand.ClaimControllerRange(new NodeId(node)));
         }
-        if (active.number() > state().versions().active()) {
-            submit(new ClusterCommand.FinalizeUpgrade(active.number()));
-        }
+        submit(new ClusterCommand.FinalizeUpgrade(active.number()));
         submit(
                 new ClusterCommand.CreatePool(
                         NAME,

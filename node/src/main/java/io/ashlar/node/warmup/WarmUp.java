@@ -118,7 +118,9 @@ public final class WarmUp implements AutoCloseable {
                 ScratchCluster cluster = new ScratchCluster(configuration, directory, shared)) {
             ScratchLoad load = new ScratchLoad(cluster, delay::isActive);
             try {
-                cluster.start(format.get());
+                // A new node has not seen the active version yet.
+                boolean isPrevious = format.get().equals(FormatVersion.PREVIOUS);
+                cluster.start(isPrevious ? FormatVersion.PREVIOUS : FormatVersion.NEWEST);
                 load.runWithRestart();
                 for (boolean isCompiling = compiler != null; isCompiling && delay.isActive(); ) {
                     isCompiling = compilerShareOfRound(compiler, load) > COMPILER_SHARE_MAX;

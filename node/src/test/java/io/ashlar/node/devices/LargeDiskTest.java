@@ -71,7 +71,7 @@ class LargeDiskTest {
     @Test
     void oneConfirmationReplacesTheWholeDisk() throws Exception {
         List<DeviceId> old = List.copyOf(startAndStop().keySet());
-        directory.noteFormat(2);
+
         swapDisk("36t");
         assertThat(startAndStop()).isEmpty();
         Files.createFile(disk.resolve("replaces-" + old.getFirst()));
@@ -81,17 +81,9 @@ class LargeDiskTest {
     }
 
     @Test
-    void aDiskIsNotDividedWhileAnUpgradeCanBeRolledBack() throws Exception {
-        DeviceId old = startAndStop().keySet().iterator().next();
-        swapDisk("20t");
-        Files.createFile(disk.resolve("replaces-" + old));
-        assertThat(startAndStop().values()).containsExactly(16 * TIB);
-    }
-
-    @Test
     void replacingTheFirstDeviceOnlineFormatsAllPartsOfANewDisk() throws Exception {
         List<DeviceId> old = List.copyOf(startAndStop().keySet());
-        directory.noteFormat(2);
+
         old.forEach(id -> directory.noteFailure(id, "I/O error"));
         try (DeviceSet devices = open()) {
             swapDisk("36t");

@@ -331,7 +331,11 @@ final class LateDiskTest {
                 devices.add(
                         RocksChunkDevice.open(node.device(path, new BootTimeClock()), _ -> false));
             }
-            ControlPlaneStart.prepare(System::nanoTime, node, config, devices, List.of());
+            ControlPlaneStart.prepare(
+                    System::nanoTime,
+                    node,
+                    config,
+                    ControlPlaneStart.Devices.of(devices, List.of()));
         } finally {
             devices.forEach(ChunkDevice::close);
         }

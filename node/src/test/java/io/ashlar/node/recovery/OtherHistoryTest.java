@@ -229,7 +229,10 @@ final class OtherHistoryTest {
 
     private void start(List<ChunkDevice> working) throws IOException {
         ControlPlaneStart.prepare(
-                System::nanoTime, node.configuration, config(1, files.raft()), working, List.of());
+                System::nanoTime,
+                node.configuration,
+                config(1, files.raft()),
+                ControlPlaneStart.Devices.of(working, List.of()));
     }
 
     private static void createLog(MetadataConfig config, ControlState state) throws IOException {

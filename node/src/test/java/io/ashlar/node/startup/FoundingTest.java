@@ -3,6 +3,7 @@ package io.ashlar.node.startup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.chunkstore.QueuePolicy;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.data.DeviceClass;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 class FoundingTest {
     private final FakeMetadata metadata = new FakeMetadata();
     private final QueueShard shard = new QueueShard();
+    private final List<ClusterCommand.Announce> registered = new ArrayList<>();
 
     private static NodeConfiguration configuration(int voters) {
         List<NodeConfiguration.Voter> list = new ArrayList<>();
@@ -71,7 +73,25 @@ class FoundingTest {
     }
 
     private void register(int node) {
-        metadata.apply(new ClusterCommand.RegisterNode(Fixtures.node(node, 100 + node)));
+        NodeRecord record = Fixtures.node(node, 100 + node);
+        var announce =
+                new ClusterCommand.Announce(new ClusterCommand.RegisterNode(record), Build.CURRENT);
+        metadata.apply(announce);
+        registered.add(announce);
+    }
+
+    /** Lets the bootstrap finalize, the nodes report their traits, and the bootstrap continue. */
+    private void settle() {
+        for (int i = 0; i < 3; i++) {
+            shard.fireTimers();
+        }
+        for (ClusterCommand.Announce announce : registered) {
+            DeviceId device = metadata.state().nodes().get(announce.node()).devices().getFirst();
+            var classes = new TreeMap<>(Map.of(device, DeviceClass.SSD));
+            metadata.apply(
+                    new ClusterCommand.DescribeNode(announce, new NodeTraits(false, "", classes)));
+        }
+        shard.fireTimers();
     }
 
     /** Protects the first placement: it waits for every voter, then spreads over all. */
@@ -86,7 +106,7 @@ class FoundingTest {
         shard.fireTimers();
         assertThat(metadata.state().pools()).isEmpty();
         register(3);
-        shard.fireTimers();
+        settle();
         assertThat(metadata.state().poolNamed("default")).isPresent();
         assertThat(metadata.state().placementGroups()).hasSize(64);
         assertThat(metadata.state().placementGroups().values())
@@ -101,8 +121,7 @@ class FoundingTest {
     void foundsAClusterOfOne() {
         register(1);
         start(1);
-        shard.fireTimers();
-        shard.fireTimers();
+        settle();
         assertThat(metadata.state().pools().get(1).replicas()).isEqualTo(1);
         assertThat(metadata.state().pools().get(1).inSyncMin()).isEqualTo(1);
         assertThat(metadata.state().pools().get(1).compression()).isEqualTo(Compression.LZ4);
@@ -129,8 +148,7 @@ class FoundingTest {
         metadata.apply(new JobCommand.ChangeSettings(ClusterSettings.VERSION_1, theirs));
         register(1);
         start(1);
-        shard.fireTimers();
-        shard.fireTimers();
+        settle();
         assertThat(metadata.state().settings()).isEqualTo(theirs);
         assertThat(metadata.state().poolNamed("default")).isPresent();
     }
@@ -151,7 +169,7 @@ class FoundingTest {
     void beginsWithTheNewestFormatVersionThatAllVotersSupport() {
         for (int node = 1; node <= 3; node++) {
             Command registration = new ClusterCommand.RegisterNode(Fixtures.node(node, 100 + node));
-            metadata.apply(new ClusterCommand.Announce(registration, new Build("x", 1, 2 + node)));
+            metadata.apply(new ClusterCommand.Announce(registration, new Build("x", 1, 4 + node)));
         }
         start(3);
         for (int i = 0; i < 4; i++) {
@@ -164,11 +182,25 @@ class FoundingTest {
                     new ClusterCommand.DescribeNode(
                             new ClusterCommand.Announce(
                                     new ClusterCommand.ReturnNode(node),
-                                    new Build("x", 1, 2 + node.id().value())),
+                                    new Build("x", 1, 4 + node.id().value())),
                             new NodeTraits(false, "", classes)));
         }
         shard.fireTimers();
         assertThat(metadata.state().isFounded()).isTrue();
-        assertThat(metadata.state().versions().active()).isEqualTo(3);
+        assertThat(metadata.state().versions().active()).isEqualTo(5);
+    }
+
+    /** Protects a new cluster from a format version in which this node cannot serve. */
+    @Test
+    void waitsForAVoterThatRunsAnOldRelease() {
+        for (int node = 1; node <= 3; node++) {
+            metadata.apply(OldCluster.announce(node, 3 + node));
+        }
+        start(3);
+        for (int i = 0; i < 4; i++) {
+            shard.fireTimers();
+        }
+        assertThat(metadata.state().isFounded()).isFalse();
+        assertThat(metadata.state().versions().active()).isEqualTo(1);
     }
 }

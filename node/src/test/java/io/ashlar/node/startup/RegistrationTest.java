@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.version.Build;
+import io.ashlar.common.version.FormatVersion;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.model.Command;
@@ -25,6 +26,8 @@ class RegistrationTest {
     private final QueueShard shard = new QueueShard();
     private final List<OperatorException> fatal = new ArrayList<>();
 
+    private boolean isTooOld;
+
     private Runnable start(UUID cluster) {
         Runnable end =
                 new Registration(
@@ -35,7 +38,8 @@ class RegistrationTest {
                                 NodeLayout.NONE,
                                 Map::of,
                                 shard,
-                                fatal::add)
+                                fatal::add,
+                                () -> isTooOld = true)
                         .start();
         shard.run();
         return end;
@@ -91,7 +95,8 @@ class RegistrationTest {
                         NodeLayout.NONE,
                         Map::of,
                         shard,
-                        fatal::add);
+                        fatal::add,
+                        () -> isTooOld = true);
         registration.start();
         shard.run();
         shard.fireTimers();
@@ -136,7 +141,8 @@ class RegistrationTest {
                         NodeLayout.NONE,
                         Map::of,
                         shard,
-                        fatal::add)
+                        fatal::add,
+                        () -> isTooOld = true)
                 .start();
         settle();
         assertThat(ControllerRanges.of(metadata.state(), node.id())).hasValue(63);
@@ -166,9 +172,11 @@ class RegistrationTest {
         assertThat(metadata.state().nodes().get(new NodeId(1)).incarnation()).isEqualTo(100);
     }
 
-    /** Protects a rolling upgrade from a new command, and discovery from outdated portals. */
+    /**
+     * Protects a new cluster from a command that it refuses, and discovery from outdated portals.
+     */
     @Test
-    void rdmaPortalsFollowTheConfigurationOnceTheUpgradeIsFinalized() {
+    void rdmaPortalsFollowTheConfigurationOnceANewClusterHasFinalized() {
         List<String> portals = List.of("192.0.2.1:4420");
         Runnable end =
                 new Registration(
@@ -179,13 +187,14 @@ class RegistrationTest {
                                 NodeLayout.NONE,
                                 Map::of,
                                 shard,
-                                fatal::add)
+                                fatal::add,
+                                () -> isTooOld = true)
                         .start();
         settle();
         assertThat(rdmaPortals()).isEmpty();
         assertThat(metadata.submitted).noneMatch(ClusterCommand.SetRdmaPortals.class::isInstance);
 
-        metadata.apply(new ClusterCommand.FinalizeUpgrade(2));
+        metadata.apply(new ClusterCommand.FinalizeUpgrade(FormatVersion.PREVIOUS.number()));
         settle();
         assertThat(rdmaPortals()).isEqualTo(portals);
         end.run();
@@ -199,6 +208,31 @@ class RegistrationTest {
         settle();
         assertThat(rdmaPortals()).isEmpty();
         assertThat(fatal).isEmpty();
+    }
+
+    /** Protects old data from a data path that no longer writes its formats. */
+    @Test
+    void doesNotRegisterInAClusterThatIsTooOldToServe() {
+        OldCluster.found(metadata, 4);
+        start(Fixtures.CLUSTER);
+        settle();
+        assertThat(isTooOld).isTrue();
+        assertThat(metadata.submitted).isEmpty();
+    }
+
+    /** Protects a node whose view is old only because it has not caught up. */
+    @Test
+    void registersIfTheClusterHasFinalizedMeanwhile() {
+        OldCluster.found(metadata, 4);
+        metadata.lag(
+                OldCluster.announce(1, 5),
+                OldCluster.announce(2, 5),
+                OldCluster.announce(3, 5),
+                new ClusterCommand.FinalizeUpgrade(5));
+        start(Fixtures.CLUSTER);
+        settle();
+        assertThat(isTooOld).isFalse();
+        assertThat(metadata.state().isRegistered(Fixtures.node(1, 101).process())).isTrue();
     }
 
     private List<String> rdmaPortals() {

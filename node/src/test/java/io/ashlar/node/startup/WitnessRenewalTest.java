@@ -76,7 +76,7 @@ class WitnessRenewalTest {
         assertThat(directory.caKeyFile()).content().contains("PRIVATE KEY");
         assertThat(witness.credentials().authority()).isEmpty();
 
-        metadata.activate(4);
+        metadata.activate(5);
         witness.step(metadata.state());
         assertThat(directory.caKeyFile()).doesNotExist();
         assertThat(sameBlocks).isEmptyFile();

@@ -713,6 +713,16 @@ UPGRADE_INCOMPLETE:
   confirm: >-
     `ashlar upgrade status` shows one version, with its format in use.
 
+UPGRADE_WAITING:
+  cause: >-
+    The cluster's format version is too old for this software, and some nodes have not started with newer software yet.
+  effect: The upgraded nodes serve no hosts, and refuse most changes.
+  remedy: >-
+    Upgrade and start the nodes that the message names. For one that is gone, run `ashlar node remove ID`. See
+    [the full stop](upgrade.md#a-full-stop).
+  confirm: >-
+    `ashlar status` shows healthy groups.
+
 VOLUME_BACKUP_DAMAGED:
   cause: >-
     Retained backups have [missing, corrupt or archived objects](backups.md#verification-and-damage), or lack blocks
