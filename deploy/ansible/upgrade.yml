@@ -1,6 +1,6 @@
 ---
 # Brings the nodes to ashlar_package, newer or older, one at a time, and stops at the first one after which the
-# cluster does not become healthy. Safe to run again. It never finalizes. See docs/upgrade.md.
+# cluster does not become healthy. Safe to run again. It never runs 'upgrade finalize'. See docs/upgrade.md.
 - name: Check the package and the cluster
   hosts: ashlar_nodes
   become: true

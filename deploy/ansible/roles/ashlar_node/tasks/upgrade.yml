@@ -22,7 +22,7 @@
   vars:
     running: >-
       {{ (ashlar_node_status.stdout | from_json).nodes | selectattr('id', 'equalto', ashlar_node_id | int)
-         | map(attribute='build.software', default='an earlier release') | first }}
+         | map(attribute='build.software') | first }}
 
 - name: Give the hosts time to restore their paths
   ansible.builtin.wait_for:

@@ -59,13 +59,16 @@
     active: "{{ ashlar_node_cluster.formats.version | default(1) }}"
   when: ashlar_node_cluster | length > 0
 
+# A package serves hosts in its two newest format versions. The first releases report no builds.
 - name: Check that the running release can be upgraded node by node
   ansible.builtin.assert:
-    that: ashlar_node_cluster.formats | default(none) is mapping
+    that: ashlar_node_cluster.nodes | map(attribute='build.newestFormat', default=1) | select('lt', previous | int) | list | length == 0
     fail_msg: >-
-      This node runs a release without rolling upgrades, so all nodes must stop once.
+      Some nodes run a release that is older than the one before this package, so all nodes must stop once.
       Run this again with -e ashlar_full_stop=true; hosts lose all paths meanwhile, and there is no downgrade.
     quiet: true
+  vars:
+    previous: "{{ (ashlar_node_target['Ashlar-Formats'] | string).split() | last | int - 1 }}"
   when: ashlar_node_cluster | length > 0 and not ashlar_full_stop | bool
 
 - name: Check that a full stop includes every node
