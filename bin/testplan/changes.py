@@ -8,8 +8,7 @@ from .sources import Sources, class_name
 
 # These check the sources, formats and documentation of all modules.
 REPOSITORY_TESTS = (
-    "DocumentationTest", "FormatLockTest", "MethodLengthTest", "ModuleBoundariesTest", "NewerFormatsTest",
-    "ReleaseVersionTest",
+    "DocumentationTest", "FormatLockTest", "MethodLengthTest", "ModuleBoundariesTest", "ReleaseVersionTest",
 )
 
 

@@ -71,7 +71,7 @@ class SelectionTest(unittest.TestCase):
         selected = select(path_of("Ansible.java"))
 
         self.assertIn("DeployIT", selected["deploy"])
-        self.assertIn("ProtectedUpgradeIT", selected["upgrade-old"])
+        self.assertIn("FullStopIT", selected["upgrade"])
         self.assertNotIn("failover", selected)
 
     def test_a_class_runs_in_the_suite_of_each_of_its_methods(self):

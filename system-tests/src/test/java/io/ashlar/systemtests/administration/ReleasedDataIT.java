@@ -14,10 +14,15 @@ import io.ashlar.systemtests.released.DataSet;
 import io.ashlar.systemtests.released.Records;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -34,18 +39,18 @@ import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Clusters that released versions have written open whole, also after all nodes died right behind
- * the first start, and after a split. Their backups restore. {@link DataSet} supplies the data.
+ * Clusters that released versions have written open whole, also after crashes during their
+ * migration, after a recovery, without one of their nodes, and after a split. Their backups
+ * restore. {@link DataSet} supplies the data.
  */
 @Order(20)
 @Tag("needs.zstd")
 final class ReleasedDataIT {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
-    private static final Duration EXTRACT_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long ENCODED_BYTES_MIN = 1 << 20;
     private static final long SCHEDULE_LOCK_SECONDS = Duration.ofHours(12).toSeconds();
 
-    /** What a test does with a cluster whose records and contents have been verified. */
     private interface Scenario {
         void run(DevCluster cluster, DataSet data) throws Exception;
     }
@@ -77,6 +82,7 @@ final class ReleasedDataIT {
     void releasedDataSurvivesACrashAndASplit(ReleasedVersion version) throws Exception {
         check(
                 version,
+                ReleasedDataIT::crashDuringMigration,
                 (cluster, data) -> {
                     assertExport(cluster, data);
                     cluster.killAtOnce(1, 2, 3);
@@ -89,6 +95,51 @@ final class ReleasedDataIT {
                 });
     }
 
+    /** The only Raft log is that of the recovery, so the state comes from the exports. */
+    @Test
+    @Tag("volumes")
+    void anOldClusterIsRecoveredFromItsStateExports() throws Exception {
+        check(
+                ReleasedVersion.V0_5,
+                ReleasedDataIT::recover,
+                (cluster, _) -> assertScrubFindsNothing(cluster));
+    }
+
+    @Test
+    @Tag("volumes")
+    void anOldClusterServesWithoutANodeThatIsGone() throws Exception {
+        DataSet data = DataSet.of(ReleasedVersion.V0_6);
+        withCluster(
+                data,
+                (cluster, _) -> {
+                    startAndWaitForThird(cluster);
+                    assertThat(cluster.ashlar(1, "node", "remove", "3", "--yes").errors())
+                            .contains("no longer waits");
+                    for (String name : data.contents().path("sha256").propertyNames()) {
+                        if (data.contents()
+                                .at("/volumes/" + name + "/pool")
+                                .asString("")
+                                .equals("default")) {
+                            Waiting.until(
+                                    name + " is served",
+                                    TIMEOUT,
+                                    () ->
+                                            cluster.api(1)
+                                                    .volume(name)
+                                                    .path("health")
+                                                    .asString()
+                                                    .equals("DEGRADED"));
+                            assertThat(ImageDigest.of(cluster.api(1), name))
+                                    .as(name)
+                                    .isEqualTo(
+                                            data.contents().path("sha256").path(name).asString());
+                        }
+                    }
+                    assertThat(cluster.ashlar(1, "upgrade", "finalize", "--yes").errors())
+                            .contains("not supported by node 3");
+                });
+    }
+
     /** A stored set whose release is not listed would never be tested. */
     @Test
     @Tag("volumes")
@@ -97,8 +148,168 @@ final class ReleasedDataIT {
                 .containsAll(DataSet.storedCommits());
     }
 
+    /** Kills all nodes while they wait, just after the finalize, and as they open their devices. */
+    private static void crashDuringMigration(DevCluster cluster, DataSet data) throws Exception {
+        if (data.version().format() < FormatVersion.PREVIOUS.number()) {
+            List<String> disks = diskFiles(cluster);
+            startAndWaitForThird(cluster);
+            assertWaits(cluster);
+            cluster.killAtOnce(1, 2);
+            assertThat(diskFiles(cluster)).isNotEmpty().isEqualTo(disks);
+            crashAt(cluster, "is active; the node restarts");
+        }
+        if (data.version() == ReleasedVersion.oldest()) {
+            crashAt(cluster, "was upgraded to use a payload file");
+            assertThat(logs(cluster))
+                    .as("the crash is in time")
+                    .anyMatch(log -> !log.contains("all blocks have been moved"));
+        }
+        crashAt(cluster, " starts in cluster ");
+    }
+
+    private static void startAndWaitForThird(DevCluster cluster) throws Exception {
+        cluster.startNode(1);
+        cluster.startNode(2);
+        Waiting.until(
+                "the cluster waits only for node 3",
+                TIMEOUT,
+                () ->
+                        cluster.api(1)
+                                .get("/v1/upgrade")
+                                .at("/waiting/message")
+                                .asString("")
+                                .endsWith("waits for node 3"));
+    }
+
+    private static void assertWaits(DevCluster cluster) throws Exception {
+        String remedy = "upgrade and start node 3, or run 'ashlar node remove ID'";
+        assertThat(cluster.ashlar(2, "status").output()).containsOnlyOnce(remedy);
+        assertThat(cluster.ashlar(2, "upgrade", "status").output()).contains(remedy);
+        assertThatThrownBy(() ->
+                        cluster.api(1).change("POST", "/v1/host-groups", "{\"name\": \"new\"}"))
+                .hasMessageContaining(remedy);
+        assertThat(cluster.api(1).get("/v1/ok-to-stop?nodes=3").path("ok").asBoolean(true))
+                .isFalse();
+        assertThatThrownBy(() ->
+                        new Socket(cluster.portal(1).getAddress(), cluster.portal(1).getPort())
+                                .close())
+                .isInstanceOf(ConnectException.class);
+    }
+
+    /** The name, size and time of everything in the nodes' data directories. */
+    private static List<String> diskFiles(DevCluster cluster) throws Exception {
+        String find = "find \"$0\"/node*/data* -printf '%p %s %T@\\n' | sort";
+        return Program.run(TIMEOUT, "bash", "-c", find, cluster.directory().toString())
+                .orThrow()
+                .output()
+                .lines()
+                .toList();
+    }
+
+    /** Starts the nodes, and kills them as soon as one logs the text. */
+    private static void crashAt(DevCluster cluster, String text) throws Exception {
+        for (int node = 1; node <= DevCluster.NODES; node++) {
+            if (Files.exists(log(cluster, node))) {
+                Files.move(
+                        log(cluster, node),
+                        Files.createTempFile(cluster.directory(), "node" + node + "-", ".log"),
+                        StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+        try (ExecutorService starter = Executors.newSingleThreadExecutor()) {
+            // It fails once a node is killed.
+            Future<?> start =
+                    starter.submit(() -> {
+                        cluster.start();
+                        return null;
+                    });
+            while (!start.isDone() && logs(cluster).stream().noneMatch(log -> log.contains(text))) {
+                Thread.sleep(5);
+            }
+            while (!start.isDone()) {
+                cluster.killAll();
+                Thread.sleep(20);
+            }
+        }
+        cluster.killAll();
+        cluster.close(); // waits until the processes are gone
+        assertThat(logs(cluster)).anyMatch(log -> log.contains(text));
+    }
+
+    private static Path log(DevCluster cluster, int node) {
+        return cluster.directory().resolve("node" + node + "/node.log");
+    }
+
+    private static List<String> logs(DevCluster cluster) throws IOException {
+        List<String> logs = new ArrayList<>();
+        for (int node = 1; node <= DevCluster.NODES; node++) {
+            Path log = log(cluster, node);
+            logs.add(Files.exists(log) ? Files.readString(log, StandardCharsets.ISO_8859_1) : "");
+        }
+        return logs;
+    }
+
+    private static void recover(DevCluster cluster, DataSet data) throws Exception {
+        // The configurations in the data set name the directory in which it was made.
+        startAndWaitForThird(cluster);
+        cluster.close();
+        cluster.startNode(3);
+        cluster.close();
+        List<String> start = new ArrayList<>(List.of("recovery", "start"));
+        for (int node = DevCluster.NODES; node >= 1; node--) {
+            Program.run(
+                            TIMEOUT,
+                            "rm",
+                            "-r",
+                            cluster.directory() + "/node" + node + "/metadata/raft")
+                    .orThrow();
+            if (node > 1) {
+                String survey = cluster.directory() + "/node" + node + ".survey";
+                onStoppedNode(cluster, node, List.of("recovery", "survey", survey));
+                start.addAll(List.of("--survey", survey));
+            }
+        }
+        onStoppedNode(cluster, 1, start);
+        onStoppedNode(cluster, 2, List.of("node", "rejoin"));
+        onStoppedNode(cluster, 3, List.of("node", "rejoin"));
+        cluster.start();
+        cluster.api(1).change("POST", "/v1/recovery/release", "{\"all\": true}");
+        cluster.api(1).change("POST", "/v1/recovery/finish", "");
+    }
+
+    private static void onStoppedNode(DevCluster cluster, int node, List<String> arguments)
+            throws Exception {
+        List<String> command = new ArrayList<>(List.of(HOME.resolve("bin/ashlar").toString()));
+        command.addAll(arguments);
+        command.addAll(List.of("--config", cluster.directory() + "/node" + node + "/node.yaml"));
+        Program.run(TIMEOUT, Map.of("ASHLAR_NO_BUILD", "1"), command).orThrow();
+    }
+
     private static void check(ReleasedVersion version, Scenario scenario) throws Exception {
-        DataSet data = DataSet.of(version);
+        check(version, (_, _) -> {}, scenario);
+    }
+
+    /**
+     * @param before runs first, on the stopped cluster
+     */
+    private static void check(ReleasedVersion version, Scenario before, Scenario scenario)
+            throws Exception {
+        withCluster(
+                DataSet.of(version),
+                (cluster, data) -> {
+                    before.run(cluster, data);
+                    cluster.start();
+                    assertRecords(cluster, data, FormatVersion.PREVIOUS.number());
+                    assertContents(cluster, data);
+                    scenario.run(cluster, data);
+                    if (data.hasBackups()) {
+                        restoreBackups(cluster, data);
+                    }
+                });
+    }
+
+    private static void withCluster(DataSet data, Scenario scenario) throws Exception {
+        ReleasedVersion version = data.version();
         System.out.println("data of " + version.shortCommit() + " from " + data.directory());
         String first = data.contents().path("address").asString();
         int dot = first.lastIndexOf('.') + 1;
@@ -110,13 +321,7 @@ final class ReleasedDataIT {
         data.unpackCluster(directory);
         DevCluster cluster = new DevCluster(HOME, directory, site, 0, List.of(), Map.of());
         try {
-            cluster.start();
-            assertRecords(cluster, data, version.format());
-            assertContents(cluster, data);
             scenario.run(cluster, data);
-            if (data.hasBackups()) {
-                restoreBackups(cluster, data);
-            }
         } catch (Exception | AssertionError failure) {
             System.out.println(cluster.logTails());
             throw failure;
@@ -226,7 +431,7 @@ final class ReleasedDataIT {
             String name = volume.getKey();
             Path image = directory.resolve(name + ".img");
             Program.run(
-                            EXTRACT_TIMEOUT,
+                            TIMEOUT,
                             HOME.resolve("bin/ashlar").toString(),
                             "backup",
                             "extract",

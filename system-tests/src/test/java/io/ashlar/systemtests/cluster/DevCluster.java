@@ -169,8 +169,8 @@ public final class DevCluster implements AutoCloseable {
         }
     }
 
-    /** A graceful shutdown would take seconds, for data that is deleted next. */
-    private void killAll() throws IOException {
+    /** SIGKILL to every node that runs. */
+    public void killAll() throws IOException {
         for (int node = 1; Files.exists(directory.resolve("node" + node + "/pid")); node++) {
             String configuration = directory.resolve("node" + node + "/node.yaml").toString();
             long pid = pid(node);

@@ -264,7 +264,7 @@ final class DeployIT {
     /** The playbooks' own health checks come first, so this runs the role's last check alone. */
     @Test
     @Order(4)
-    void noVoterIsStoppedWhileAnotherIsDownAlsoWithAnEarlierRelease() throws Exception {
+    void noVoterIsStoppedWhileAnotherIsDown() throws Exception {
         String text =
                 """
                 - hosts: store1
@@ -281,19 +281,6 @@ final class DeployIT {
         Program.Result refused = ansible.play(playbook, "-e", "ashlar_health_timeout=3");
         assertThat(refused.exitCode()).isNotZero();
         assertThat(refused.output()).contains("node 1 must not be stopped now");
-
-        Path earlier = NODES.getFirst().root().resolve("usr/local/bin/ashlar");
-        Files.writeString(
-                earlier,
-                """
-                #!/bin/sh
-                [ "$2" = ok-to-stop ] || exec /usr/bin/ashlar "$@"
-                echo "ashlar: there is no command 'ashlar node ok-to-stop'" >&2
-                exit 2
-                """);
-        ssh(NODES.getFirst(), "chmod +x /usr/local/bin/ashlar");
-        assertThat(ansible.play(playbook).output()).contains("would leave no majority");
-        Files.delete(earlier);
 
         ssh(NODES.get(2), "systemctl start ashlar");
         ansible.play(playbook).orThrow();

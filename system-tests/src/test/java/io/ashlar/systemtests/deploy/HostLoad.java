@@ -8,14 +8,10 @@ import io.ashlar.systemtests.load.LoadPlan;
 import io.ashlar.systemtests.load.VerifyingLoad;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import java.io.IOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.HexFormat;
 
 /** A running, verifying iSCSI load on the volume "load" of an {@link InstalledCluster}. */
 final class HostLoad implements AutoCloseable {
-    private static final int READ_BYTES = 256 << 10;
 
     private final VerifyingLoad load =
             new VerifyingLoad(LoadPlan.DEFAULT.withWorkers(1, 1).withSeed(7));
@@ -49,18 +45,6 @@ final class HostLoad implements AutoCloseable {
         load.verifyAll(client);
         assertThat(client.log().violations()).isEmpty();
         close();
-    }
-
-    /** The volume's SHA-256 as a host reads it, in the format of {@code sha256sum}. */
-    String checksum() throws IOException, InterruptedException, NoSuchAlgorithmException {
-        MessageDigest digest = MessageDigest.getInstance("SHA-256");
-        try (MultipathClient again = cluster.connect(SessionOptions.INITIATOR_NAME, lun)) {
-            int blocks = READ_BYTES / again.blockBytes();
-            for (long lba = 0; lba < again.blocks(); lba += blocks) {
-                digest.update(again.read(lba, blocks));
-            }
-        }
-        return HexFormat.of().formatHex(digest.digest()) + "  -";
     }
 
     /** Reads the data of a finished load again, over new sessions. */

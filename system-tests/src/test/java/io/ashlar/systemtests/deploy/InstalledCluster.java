@@ -8,7 +8,6 @@ import io.ashlar.systemtests.deploy.Servers.Server;
 import io.ashlar.systemtests.iscsi.SessionOptions;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
-import io.ashlar.systemtests.packages.NewerPackage;
 import io.ashlar.systemtests.packages.Packages;
 import io.ashlar.systemtests.packages.Release;
 import java.io.IOException;
@@ -43,31 +42,23 @@ final class InstalledCluster {
         this(servers, new Release(Packages.HOME, Packages.build().deb()), diskCounts);
     }
 
-    /**
-     * Installs a release with its own playbooks; those of 0.3.0 need the default umask and numeric
-     * ids. Later runs use this tree's playbooks.
-     */
+    /** Installs a release with its own playbooks. Later runs use this tree's playbooks. */
     InstalledCluster(Servers servers, Release release, int... diskCounts)
             throws IOException, InterruptedException {
         this.servers = servers;
-        boolean isCurrent = release.sources().equals(Packages.HOME);
+
         servers.prepare();
         ansible = new Ansible(servers);
         for (int id = 1; id <= diskCounts.length; id++) {
             int count = diskCounts[id - 1];
             Server server = servers.boot("store" + id, id, count + 1);
-            if (isCurrent) {
-                Files.writeString(server.root().resolve("root/.bashrc"), "umask 027\n");
-            }
+            Files.writeString(server.root().resolve("root/.bashrc"), "umask 027\n");
             nodes.add(server);
             if (count == 0) {
                 ansible.witness(server, id);
             } else {
                 addresses.add(server.address());
-                ansible.node(
-                        server,
-                        isCurrent ? Integer.toString(id) : id,
-                        server.disks().subList(0, count));
+                ansible.node(server, Integer.toString(id), server.disks().subList(0, count));
             }
         }
         ansible.set("ashlar_package", release.deb().toString());
@@ -138,8 +129,15 @@ final class InstalledCluster {
         assertThat(status.path("phase").asString()).isEqualTo(phase);
         for (int i = 0; i < debs.length; i++) {
             assertThat(status.at("/nodes/" + i + "/build/software").asString())
-                    .isEqualTo(NewerPackage.versionOf(debs[i]));
+                    .isEqualTo(versionOf(debs[i]));
         }
+    }
+
+    static String versionOf(Path deb) throws IOException, InterruptedException {
+        return Program.run(TIMEOUT, "dpkg-deb", "--field", deb.toString(), "Version")
+                .orThrow()
+                .output()
+                .strip();
     }
 
     /** Waits until health shows no warning. */
@@ -154,7 +152,7 @@ final class InstalledCluster {
     /** No node has crashed, and none has logged an error since its last start. */
     void assertLogsAreClean() throws IOException, InterruptedException {
         for (int node = 1; node <= nodes.size(); node++) {
-            // Not earlier: at its shutdown, 0.4.0 may log a refused Raft heartbeat as an error.
+
             String log =
                     "journalctl _SYSTEMD_INVOCATION_ID=$(systemctl show -P InvocationID ashlar)";
             assertThat(ssh(node, "journalctl -u ashlar")).doesNotContain("Scheduled restart");

@@ -3,7 +3,6 @@ package io.ashlar.systemtests.deploy;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.TestNetworks;
 import io.ashlar.systemtests.cluster.Waiting;
-import io.ashlar.systemtests.guest.AuthenticatingHost;
 import io.ashlar.systemtests.guest.GuestImage;
 import io.ashlar.systemtests.packages.Packages;
 import java.io.Closeable;
@@ -187,19 +186,6 @@ final class Servers implements AutoCloseable {
                         + address
                         + "/24");
         return start(new Server(name, address, root, List.of()), command);
-    }
-
-    AuthenticatingHost bootAuthenticatingHost(String name, int number)
-            throws IOException, InterruptedException {
-        tap(name);
-        AuthenticatingHost host =
-                new AuthenticatingHost(
-                        List.of("ip", "netns", "exec", SWITCH),
-                        name,
-                        NETWORK + (10 + number) + "/24",
-                        directory.resolve(name));
-        cleanUp.push(host::close);
-        return host;
     }
 
     private static void tap(String name) throws IOException, InterruptedException {

@@ -2,14 +2,12 @@ package io.ashlar.systemtests.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.version.FormatVersion;
 import io.ashlar.systemtests.cluster.Program;
-import io.ashlar.systemtests.cluster.Waiting;
-import io.ashlar.systemtests.packages.NewerFormats;
-import io.ashlar.systemtests.packages.NewerPackage;
 import io.ashlar.systemtests.packages.Packages;
-import java.nio.file.Files;
+import io.ashlar.systemtests.packages.Release;
+import io.ashlar.systemtests.packages.ReleasedVersion;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,15 +17,13 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /**
- * {@code upgrade.yml} between this build and one with {@link NewerFormats}, on a secure cluster
- * under a verifying load. {@link ReleaseUpgradeIT} has this build as the newer one. Each test needs
- * the ones before.
+ * {@code upgrade.yml} between the previous release and this build, on a secure cluster under a
+ * verifying load. Each test needs the ones before.
  */
 @Tag("upgrade")
 @Tag("needs.root")
 final class UpgradeIT {
     private static final String MOUNT = "/srv/ashlar/disk1";
-    private static final String NEW_GROUP = NewerFormats.GROUP_PREFIX + "group";
 
     private static final Servers SERVERS = new Servers();
     private static InstalledCluster cluster;
@@ -38,9 +34,10 @@ final class UpgradeIT {
 
     @BeforeAll
     static void installAndStartTheLoad() throws Exception {
-        older = Packages.build().deb();
-        cluster = new InstalledCluster(SERVERS, 1, 1, 1);
-        newer = NewerPackage.build(older, SERVERS.directory().resolve("newer"));
+        Release previous = Release.build(ReleasedVersion.newest());
+        older = previous.deb();
+        newer = Packages.build().deb();
+        cluster = new InstalledCluster(SERVERS, previous, 1, 1, 1);
         olderFormats = cluster.ashlar("status").path("formats");
         load = new HostLoad(cluster);
     }
@@ -81,10 +78,9 @@ final class UpgradeIT {
             assertThat(cluster.refused(node, "ashlar upgrade finalize"))
                     .contains("not supported by nodes 2, 3");
         }
-        assertThat(cluster.refused(1, "ashlar host-group create " + NEW_GROUP))
-                .contains("ashlar upgrade finalize");
+
         assertThat(cluster.ssh(3, "ashlar status"))
-                .contains(NewerPackage.versionOf(newer), "on nodes 2, 3");
+                .contains(InstalledCluster.versionOf(newer), "on nodes 2, 3");
         cluster.ssh(2, "systemctl stop ashlar && rm " + dropIn);
     }
 
@@ -97,83 +93,32 @@ final class UpgradeIT {
         cluster.assertNodesRun("READY_TO_FINALIZE", newer, newer, newer);
         assertThat(incarnations().getFirst()).isEqualTo(first);
         assertThat(cluster.ashlar("status").path("formats")).isEqualTo(olderFormats);
-        assertThat(cluster.refused(2, "ashlar host-group create " + NEW_GROUP))
-                .contains("ashlar upgrade finalize");
     }
 
     @Test
     @Order(3)
-    void allNodesAreDowngradedBeforeFinalizing() throws Exception {
+    void aNodeIsDowngradedBeforeFinalizing() throws Exception {
         cluster.ashlar("snapshot create load by-the-newer-build");
-        cluster.upgrade(older).orThrow();
-        cluster.assertNodesRun("CURRENT", older, older, older);
+        cluster.upgrade(older, "--limit", "store1").orThrow();
+        cluster.assertNodesRun("MIXED", older, newer, newer);
         assertThat(cluster.ashlar("snapshot list").toString()).contains("by-the-newer-build");
-        for (int node = 1; node <= 3; node++) {
-            assertThat(snapshotVersion(node)).isEqualTo(olderFormats.path("state").asInt());
-            assertThat(cluster.ssh(node, "journalctl -u ashlar"))
-                    .doesNotContain(NewerFormats.RECEIVED);
-        }
+        assertThat(snapshotVersion(1)).isEqualTo(olderFormats.path("state").asInt());
     }
 
     @Test
     @Order(4)
-    void theHostSawNoErrorAndNoWrongData() throws Exception {
-        load.finish();
-    }
-
-    /** Until a node's upgrade begins, its status is that of a release without format versions. */
-    @Test
-    @Order(5)
-    void anEarlierReleaseIsStoppedAsAWholeOnlyOnRequest() throws Exception {
-        String script =
-                """
-                #!/bin/bash
-                [ -e /var/cache/ashlar.upgrading ] && exec /usr/bin/ashlar "$@"
-                /usr/bin/ashlar "$@" | sed -E 's/"(formats|build)"/"unknown"/'
-                """;
-        for (int node = 1; node <= 3; node++) {
-            Files.writeString(cluster.node(node).root().resolve("usr/local/bin/ashlar"), script);
-            cluster.ssh(node, "chmod +x /usr/local/bin/ashlar");
-        }
-        List<String> before = incarnations();
-        Program.Result refused = cluster.upgrade(newer);
-        assertThat(refused.exitCode()).isNotZero();
-        assertThat(refused.output()).contains("-e ashlar_full_stop=true");
-        assertThat(incarnations()).isEqualTo(before);
-
-        cluster.upgrade(newer, "-e", "ashlar_full_stop=true").orThrow();
-        for (int node = 1; node <= 3; node++) {
-            Files.delete(cluster.node(node).root().resolve("usr/local/bin/ashlar"));
-        }
-        cluster.assertNodesRun("READY_TO_FINALIZE", newer, newer, newer);
-        assertThat(incarnations()).doesNotContainAnyElementsOf(before);
-        load.verify();
-    }
-
-    @Test
-    @Order(6)
     void finalizingSwitchesTheNewFormatsOn() throws Exception {
-        load = new HostLoad(cluster);
+        cluster.upgrade(newer).orThrow();
         cluster.ashlar("upgrade finalize");
         cluster.assertNodesRun("CURRENT", newer, newer, newer);
-        JsonNode formats = cluster.ashlar("status").path("formats");
-        for (String format : List.of("version", "wire", "state")) {
-            assertThat(formats.path(format).asInt())
-                    .isEqualTo(olderFormats.path(format).asInt() + 1);
-        }
-        cluster.ashlar("host-group create " + NEW_GROUP);
-        for (int node = 1; node <= 3; node++) {
-            int id = node;
-            Waiting.until(
-                    "node " + id + " receives the new message",
-                    Duration.ofMinutes(1),
-                    () -> cluster.ssh(id, "journalctl -u ashlar").contains(NewerFormats.RECEIVED),
-                    () -> cluster.ssh(id, "journalctl -u ashlar"));
-        }
+        assertThat(cluster.ashlar("status").at("/formats/version").asInt())
+                .isEqualTo(FormatVersion.NEWEST.number());
+        load.awaitProgress();
+        cluster.assertLogsAreClean();
     }
 
     @Test
-    @Order(7)
+    @Order(5)
     void anOlderBuildIsRefusedAfterwardsAndDamagesNothing() throws Exception {
         Program.Result downgrade = cluster.upgrade(older);
         assertThat(downgrade.exitCode()).isNotZero();
@@ -208,7 +153,7 @@ final class UpgradeIT {
                                 cluster.upgrade(newer, "-e", "ashlar_upgrade_check_timeout=240")
                                         .orThrow()))
                 .isZero();
-        assertThat(cluster.ssh(3, "ashlar host-group list --local")).contains(NEW_GROUP);
+
         load.finish();
     }
 }

@@ -18,22 +18,17 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A mirror of the previous release, while first its source and then its destination are upgraded.
- * Each test needs the ones before. {@code -Dashlar.release=DIRECTORY} names a built source tree of
- * that release; otherwise it is built from the Git history.
+ * A mirror to and from the previous release, while the other cluster is upgraded and after it is
+ * finalized. Each test needs the ones before.
  */
-@Tag("mirror")
+@Tag("upgrade")
 @Tag("needs.qemu-utils")
 @Tag("needs.qemu-block-extra")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class MirrorReleaseIT {
-    /** The last release with format version 2. */
-    private static final ReleasedVersion RELEASE = ReleasedVersion.V0_4;
 
     private static final int MIB = MirrorSite.MIB;
     private static final String SYNC = "ashlar mirror sync shop";
-    private static final String SWAP =
-            "ashlar volume rename db spare; ashlar volume rename logs db; ashlar volume rename spare logs";
 
     @TempDir private static Path files;
     private static MirrorSite north;
@@ -41,7 +36,7 @@ final class MirrorReleaseIT {
 
     @BeforeAll
     static void mirrorWithThePreviousRelease() throws Exception {
-        Path release = release();
+        Path release = Release.program(ReleasedVersion.newest());
         north = new MirrorSite("north", release, files, 380);
         south = new MirrorSite("south", release, files, 390);
         for (MirrorSite site : List.of(north, south)) {
@@ -54,11 +49,6 @@ final class MirrorReleaseIT {
         north.run("ashlar mirror peer invite south > invitation");
         south.run("ashlar mirror peer add north invitation");
         north.run("ashlar mirror set shop db logs; " + SYNC);
-    }
-
-    private static Path release() throws Exception {
-        String built = System.getProperty("ashlar.release");
-        return built != null ? Path.of(built) : Release.program(RELEASE);
     }
 
     @AfterAll
@@ -87,7 +77,6 @@ final class MirrorReleaseIT {
         north.restart(2);
         failOver(south, north, "ashlar mirror failover shop", "db", "logs");
         north.restart(3);
-        north.assertRefuses("ashlar mirror set shop --snapshots", "format version 3");
         north.run(SYNC);
     }
 
@@ -95,7 +84,6 @@ final class MirrorReleaseIT {
     @Order(2)
     void itRunsInBothDirectionsBetweenTheReleases() throws Exception {
         north.run("ashlar upgrade finalize");
-        north.assertRefuses("ashlar mirror set shop --snapshots", "format version 3");
         north.run(
                 "ashlar volume create web --size 8MiB; ashlar mirror set www web; ashlar mirror sync www");
         south.run("ashlar volume create mail --size 8MiB; ashlar mirror set post mail");
@@ -103,28 +91,10 @@ final class MirrorReleaseIT {
         south.run("ashlar mirror sync post");
         north.run("ashlar mirror verify post");
 
-        north.run(SWAP + "; " + SYNC);
-        north.await("warnings/0", ".*db is called logs.*");
-        assertThat(north.healthCodes()).contains("MIRROR_NAMES_DIFFER");
-        north.assertRefuses("ashlar mirror failover --peer south", "nothing was changed");
-        assertThat(north.api().get("/v1/mirrors/www").path("role").asString()).isEqualTo("source");
-        north.run(SWAP);
-
-        failOver(north, south, "ashlar mirror failover --peer south", "db", "logs", "web");
+        north.run("ashlar volume rename logs journal; " + SYNC);
+        failOver(north, south, "ashlar mirror failover --peer south", "db", "journal", "web");
         failOver(south, north, "ashlar mirror failover post", "mail");
-        failOver(south, north, "ashlar mirror failover shop", "db", "logs");
+        failOver(south, north, "ashlar mirror failover shop", "db", "journal");
         south.run("ashlar mirror verify shop");
-    }
-
-    @Test
-    @Order(3)
-    void theUpgradeOfItsDestinationCorrectsTheNames() throws Exception {
-        north.run(SWAP);
-        south.kill();
-        south.useThisBuild();
-        south.start();
-        south.run("ashlar upgrade finalize");
-        failOver(north, south, "ashlar mirror failover --peer south", "db", "logs", "mail");
-        north.run("ashlar mirror verify shop");
     }
 }

@@ -7,7 +7,8 @@ public enum ReleasedVersion {
     V0_3("82c19dfe8e2e7fc4236685c61c0623fa12cae3d5", 1),
     V0_4("612d197b5d3e315f7ba1ed6b4cff946851247711", 2),
     V0_5("d2d2ae49d551a0a6c31188f67a9282ae768360b2", 3),
-    V0_6("b6d8785416074e1e0bd27db4a0a8d47ba578f914", 4);
+    V0_6("b6d8785416074e1e0bd27db4a0a8d47ba578f914", 4),
+    V0_7("352146a1c8b5e1a1e4c775349087793c8bb8e5c8", 5);
 
     private final String commit;
     private final int format;

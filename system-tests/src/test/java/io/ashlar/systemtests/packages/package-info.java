@@ -1,2 +1,2 @@
-/** Builds the packages that tests install: of this tree, of a release, or with newer formats. */
+/** Builds the packages that tests install: of this tree, or of a release. */
 package io.ashlar.systemtests.packages;

@@ -14,7 +14,7 @@ import tools.jackson.databind.json.JsonMapper;
  * What one release has written, and what a later build must find in it.
  *
  * <pre>
- * cluster.tar.zst   the directory of a stopped development cluster
+ * cluster.tar.zst   the directory of a stopped development cluster; from 0.7.0 on, of a killed one
  * contents.json     its first "address", the "sha256" of its images, and its {@link Records}
  * backups.tar.zst   from 0.4.0 on: "repository", with the policy "nightly", and "test.key"
  * backups.json      the SHA-256 of each volume in the newest backup

@@ -27,6 +27,7 @@ final class Generator {
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
     private static final int CHUNK_BYTES = 4 * MIB;
+    private static final int MISSED_WRITES = 2_500;
     private static final int MINUTE_SECONDS = 60;
     private static final long WEEK_SECONDS = Duration.ofDays(7).toSeconds();
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -105,7 +106,25 @@ final class Generator {
         if (version.isAtLeast(ReleasedVersion.V0_4)) {
             storeIncrementalBackup();
         }
+        if (version.isAtLeast(ReleasedVersion.V0_7)) {
+            cluster.send("PATCH", "settings", "{'name': 'north'}");
+            cluster.createVolume("lost-lun", "'anyHost': true");
+            cluster.deleteVolume("lost-lun", "?now=true");
+            cluster.createVolume("missed", "'anyHost': true");
+        }
         record();
+        if (version.isAtLeast(ReleasedVersion.V0_7)) {
+            crashWithChangeRecord();
+        }
+    }
+
+    /** Node 3 misses more writes than a group's log holds, and then the others die too. */
+    private void crashWithChangeRecord() throws IOException, InterruptedException {
+        cluster.processes().killAtOnce(3);
+        cluster.writeBlocks("missed", MISSED_WRITES);
+        cluster.snapshot("while-away", List.of("missed"));
+        cluster.write("missed", 8 * KIB, 4 * KIB);
+        cluster.processes().killAtOnce(1, 2);
     }
 
     private void storeVolumes() throws IOException, InterruptedException {

@@ -152,6 +152,19 @@ final class ModelledCluster {
         write(volume, offset, data);
     }
 
+    /** Writes single blocks of the first MiB, in turn. */
+    void writeBlocks(String volume, int count) throws IOException, InterruptedException {
+        try (MultipathClient host = attach(volume)) {
+            for (int i = 0; i < count; i++) {
+                byte[] data = new byte[4096];
+                random.nextBytes(data);
+                long offset = i % 256L * data.length;
+                host.write(offset / host.blockBytes(), data);
+                images.get(volume).write(offset, data);
+            }
+        }
+    }
+
     /** Writes data of which a compressing pool stores about a quarter. */
     void writeCompressible(String volume, long offset, int length)
             throws IOException, InterruptedException {

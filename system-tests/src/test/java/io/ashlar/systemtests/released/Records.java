@@ -56,6 +56,9 @@ public final class Records {
             records.set("failover", api.get("/v1/settings").get("failover"));
             records.set("channels", rows(api.get("/v1/channels"), "name", "summary"));
         }
+        if (version.isAtLeast(ReleasedVersion.V0_7)) {
+            records.set("name", api.get("/v1/settings").get("name"));
+        }
         return records;
     }
 

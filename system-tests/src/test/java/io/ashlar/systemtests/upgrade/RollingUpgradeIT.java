@@ -2,6 +2,7 @@ package io.ashlar.systemtests.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.version.FormatVersion;
 import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.load.LoadPlan;
 import io.ashlar.systemtests.load.VerifyingLoad;
@@ -9,6 +10,7 @@ import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import io.ashlar.systemtests.packages.Release;
 import io.ashlar.systemtests.packages.ReleasedVersion;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,8 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Upgrades a cluster of release 0.6.0 node by node under a verifying load. Each node misses more
- * writes than a log holds, so old and new nodes compare their replicas.
+ * Upgrades a cluster of the previous release node by node, downgrades it, upgrades it again and
+ * finalizes, under a verifying load, with encoded data and backups. Each node misses more writes
+ * than a log holds.
  */
 @Tag("upgrade")
 final class RollingUpgradeIT {
@@ -45,8 +48,8 @@ final class RollingUpgradeIT {
     }
 
     @Test
-    void nodesCatchUpInAMixedClusterAndAfterItIsFinalized() throws Exception {
-        DevCluster released = clusterOf(Release.program(ReleasedVersion.V0_6));
+    void hostsSeeNoErrorAndNoWrongData() throws Exception {
+        DevCluster released = clusterOf(Release.program(ReleasedVersion.newest()));
         DevCluster current = clusterOf(Path.of(System.getProperty("ashlar.home")));
         released.destroy();
         try (current) {
@@ -67,13 +70,24 @@ final class RollingUpgradeIT {
         try (MultipathClient loaded = attach(released, "load", loadLun);
                 MultipathClient writer = attach(released, "missed", missedLun)) {
             load.fill(loaded);
+            String backups = Files.createDirectory(DIRECTORY.resolve("backups")).toString();
+            run(released, "pool set default --code 2+1 --cold-after 2s --force");
+            run(
+                    released,
+                    "backup repository add nas %s --key-file %s.key".formatted(backups, backups));
+            run(released, "backup policy set nightly missed --repository nas --at 03:00 --wait");
             load.start(loaded);
+            for (DevCluster build : List.of(current, released, current)) {
+                for (int node = 1; node <= DevCluster.NODES; node++) {
+                    restart(node, build, writer);
+                }
+                run(build, "backup run nightly --wait");
+                assertThat(format(build)).isEqualTo(FormatVersion.PREVIOUS.number());
+            }
+            run(current, "upgrade finalize");
+            assertThat(format(current)).isEqualTo(FormatVersion.NEWEST.number());
             restart(1, current, writer);
-            restart(2, released, writer);
-            restart(2, current, writer);
-            restart(3, current, writer);
-            current.ashlar(1, "upgrade", "finalize").orThrow();
-            restart(1, current, writer);
+            run(current, "backup verify nightly --wait");
             load.stop(Duration.ofMinutes(1));
             load.verifyAll(loaded);
             assertThat(writer.read(0, missed.length / writer.blockBytes())).isEqualTo(missed);
@@ -82,6 +96,14 @@ final class RollingUpgradeIT {
                 .hasSize(DevCluster.NODES)
                 .allSatisfy(node -> assertThat(node.path("inconsistent").asLong()).isZero());
         current.assertReplicasEqual();
+    }
+
+    private static void run(DevCluster cluster, String command) throws Exception {
+        cluster.ashlar(1, command.split(" ")).orThrow();
+    }
+
+    private static int format(DevCluster cluster) throws Exception {
+        return cluster.api(1).get("/v1/upgrade").at("/formats/version").asInt();
     }
 
     private static MultipathClient attach(DevCluster cluster, String volume, int lun)
