@@ -24,9 +24,6 @@ import org.slf4j.LoggerFactory;
  * from a server. Neither needs a quorum or a certificate that is still valid. Thread-safe.
  */
 public final class NodeCredentials {
-    /** From this format version on, servers renew a witness's certificate. */
-    public static final int WITNESS_WITHOUT_CA_KEY_FORMAT = 4;
-
     public static final Duration LIFETIME_DEFAULT = Duration.ofDays(90);
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeCredentials.class);

@@ -90,7 +90,7 @@ record WaitingNode(NodeConfiguration configuration, Components components, Runna
                 self,
                 plane,
                 control,
-                security.map(part -> part.api(plane.metadata(), () -> directory.format().number())),
+                security.map(part -> part.api(plane.metadata())),
                 descriptors.apiConnections());
         var record = configuration.record(self.incarnation(), BootId.read(), new LinkedHashMap<>());
         Runnable done =

@@ -17,7 +17,6 @@ import io.ashlar.common.RandomSource;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.files.MountTable;
 import io.ashlar.common.time.BootTimeClock;
-import io.ashlar.common.version.FormatVersion;
 import io.ashlar.control.core.LocalDevice;
 import io.ashlar.metadata.cluster.Compression;
 import io.ashlar.node.configuration.NodeConfiguration;
@@ -540,7 +539,7 @@ class DeviceSetTest {
                         List.of(one, home.resolve("two")),
                         1L << 40,
                         new NodeLayout(false, "", Map.of(one, DeviceClass.HDD), Map.of(one, ssd)));
-        directory.noteFormat(FormatVersion.NEWEST.number());
+
         DeviceId first;
         try (DeviceSet devices = open()) {
             first = devices.all().getFirst().id();
@@ -639,7 +638,6 @@ class DeviceSetTest {
                         List.of(one, home.resolve("two")),
                         1L << 40,
                         new NodeLayout(false, "", Map.of(), Map.of(one, index)));
-        directory.noteFormat(FormatVersion.NEWEST.number());
     }
 
     /** Returns the device whose index is there. */

@@ -58,7 +58,7 @@ final class SystemDisksLostIT {
 
             cluster.awaitHealthy();
             for (int node = 1; node <= 3; node++) {
-                assertThat(cluster.ssh(node, ProtectedUpgrade.checksum("db@before")))
+                assertThat(cluster.ssh(node, checksum("db@before")))
                         .isEqualTo(checksum);
                 cluster.ssh(node, "systemctl is-enabled ashlar");
                 assertThat(cluster.ssh(node, "systemctl show -P After ashlar"))
@@ -110,5 +110,10 @@ final class SystemDisksLostIT {
 
     private Path home(int node) {
         return cluster.node(node).root().resolve("root");
+    }
+
+    private static String checksum(String snapshot) {
+        return "rm -f /root/image && ashlar volume export %s /root/image >&2 && sha256sum < /root/image"
+                .formatted(snapshot);
     }
 }
