@@ -25,8 +25,8 @@ class LibvirtOptionsTest {
     private static final String STATUS =
             """
             {"target": "iqn.t", "nodes": [
-              {"id": 1, "up": true, "addresses": {"iscsiPortals": ["192.0.2.1:3260"]}},
-              {"id": 2, "up": %s, "addresses": {"iscsiPortals": ["[2001:db8::2]:3261"]}}]}
+              {"id": 1, "up": true, "addresses": {"iscsiPortals": ["192.0.2.1:3260"], "nvmePortals": []}},
+              {"id": 2, "up": %s, "addresses": {"iscsiPortals": ["[2001:db8::2]:3261"], "nvmePortals": []}}]}
             """;
 
     private FakeCluster cluster;
