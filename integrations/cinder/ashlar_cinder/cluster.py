@@ -6,11 +6,19 @@ A ``volume`` or ``snapshot`` parameter is a name, or the result of ``by_id``.
 from __future__ import annotations
 
 import contextlib
+import logging
+import time
 import urllib.parse
 from typing import Iterator, Mapping, Sequence, cast
 
 from ashlar_cinder import schemas
 from ashlar_cinder.client import ApiError, AshlarError, Client
+
+LOG = logging.getLogger(__name__)
+
+# A connected host has dropped its view after 30 s. Cinder's RPC calls time out after 60 s.
+STALE_VIEW_SECONDS = 40.0
+STALE_VIEW_POLL_SECONDS = 1.0
 
 
 def by_id(identity: str) -> str:
@@ -139,10 +147,24 @@ class Cluster:
     def map(self, volume: str, host: str) -> int:
         """Map a volume and return its LUN, which is none that the host may still have a stale device for.
 
-        A host that lost the volume without detaching it sees it only once its old device is gone.
+        A host sees a volume that has changed only once the cluster knows that its old device is gone, so wait for that.
         """
-        path = _path("hosts", host, "volumes", volume) + "?keepOut=true"
-        return int(self._request("PUT", path, {"avoidLunReuse": True})["lun"])
+        path = _path("hosts", host, "volumes", volume)
+        body = {"avoidLunReuse": True}
+        lun = int(self._request("PUT", path + "?keepOut=true", body)["lun"])
+        deadline = time.monotonic() + STALE_VIEW_SECONDS
+        while True:
+            try:
+                self._request("PUT", path + "?dryRun=true", body)
+                return lun
+            except ApiError as error:
+                if error.code != "stale_view":
+                    raise
+                if time.monotonic() >= deadline:
+                    # A host that is not connected can show that its device is gone only after it has connected.
+                    LOG.warning("host %s does not see volume %s yet: %s", host, volume, error)
+                    return lun
+            time.sleep(STALE_VIEW_POLL_SECONDS)
 
     def unmap(self, volume: str, host: str, *, is_detached: bool = False) -> None:
         """Return when none of the host's I/O can reach the volume, also if the mapping was removed earlier."""

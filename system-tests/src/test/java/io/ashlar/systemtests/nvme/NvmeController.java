@@ -28,6 +28,7 @@ public final class NvmeController implements AutoCloseable {
     private static final int FABRICS = 0x7F;
     private static final int ANY_CONTROLLER = 0xFFFF;
     private static final int ENABLE = 0x0046_0001;
+    private static final int SHUTDOWN = 0x4000;
     private static final byte[] NONE = {};
 
     private final NvmeQueue admin;
@@ -103,6 +104,16 @@ public final class NvmeController implements AutoCloseable {
                             : Duration.ZERO);
             Thread.ofVirtual().start(this::readAdminCompletions);
         }
+    }
+
+    /**
+     * Announces the end of this controller, as {@code nvme disconnect} does. Otherwise it counts as
+     * lost.
+     */
+    public void shutDown() throws IOException {
+        ByteBuffer set =
+                NvmeQueue.entry(FABRICS, 0x00).putInt(44, 0x14).putInt(48, ENABLE | SHUTDOWN);
+        succeeded(admin.execute(set, NONE, 0));
     }
 
     private void submitAdmin(int opcode) throws IOException {

@@ -38,8 +38,13 @@ record Attachment(String id, Map<String, ?> host, JsonNode connection) {
             return;
         }
         try (NvmeController controller = connect(0)) {
-            controller.write(namespace(), offset / SECTOR_BYTES, block(pattern));
+            write(controller, offset, pattern);
+            controller.shutDown();
         }
+    }
+
+    void write(NvmeController controller, long offset, int pattern) throws IOException {
+        controller.write(namespace(), offset / SECTOR_BYTES, block(pattern));
     }
 
     void assertHolds(long offset, int pattern) throws IOException, InterruptedException {
@@ -55,9 +60,14 @@ record Attachment(String id, Map<String, ?> host, JsonNode connection) {
             return;
         }
         try (NvmeController controller = connect(path)) {
-            assertThat(controller.read(namespace(), offset / SECTOR_BYTES, BLOCK_BYTES))
-                    .isEqualTo(block(pattern));
+            assertHolds(controller, offset, pattern);
+            controller.shutDown();
         }
+    }
+
+    void assertHolds(NvmeController controller, long offset, int pattern) throws IOException {
+        assertThat(controller.read(namespace(), offset / SECTOR_BYTES, BLOCK_BYTES))
+                .isEqualTo(block(pattern));
     }
 
     private void qemuIo(int path, String verb, long offset, int pattern)
@@ -88,7 +98,7 @@ record Attachment(String id, Map<String, ?> host, JsonNode connection) {
         }
     }
 
-    private NvmeController connect(int path) throws IOException {
+    NvmeController connect(int path) throws IOException {
         JsonNode portal = connection.path("portals").path(path);
         return new NvmeController(
                 new InetSocketAddress(portal.path(0).asString(), portal.path(1).asInt()),

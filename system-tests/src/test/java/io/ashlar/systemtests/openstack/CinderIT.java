@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.ashlar.systemtests.cluster.JsonApi;
 import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.nvme.NvmeController;
 import io.ashlar.systemtests.openstack.CinderClient.Item;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -135,6 +136,36 @@ final class CinderIT {
                 CinderClient.TIMEOUT,
                 () -> cinder.status(snapshot).equals("available"));
         cinder.delete(snapshot, volume, clone);
+    }
+
+    /** The host keeps its controller for another volume, so it never disconnects. */
+    @Test
+    @Order(4)
+    void aRevertedVolumeReturnsToAHostThatStaysConnected() throws Exception {
+        Map<String, ?> host = host("connected");
+        Item volume = cinder.volume(cloud.type(NVME), 1);
+        Item other = cinder.volume(cloud.type(NVME), 1);
+        Item snapshot = cinder.snapshot(volume);
+        Attachment busy = cinder.attach(other, host);
+        Attachment disk = cinder.attach(volume, host);
+        try (NvmeController controller = busy.connect(0);
+                var executor = Executors.newVirtualThreadPerTaskExecutor()) {
+            disk.write(controller, 0, 1);
+            cinder.detach(disk);
+            cinder.act(volume, "revert", Map.of("snapshot_id", snapshot.id()));
+            Future<Attachment> again = executor.submit(() -> cinder.attach(volume, host));
+            Waiting.until(
+                    "the volume is attached again",
+                    CinderClient.TIMEOUT,
+                    () -> {
+                        busy.assertHolds(controller, 0, 0);
+                        return again.isDone();
+                    });
+            again.get().assertHolds(controller, 0, 0);
+            controller.shutDown();
+            cinder.detach(again.get(), busy);
+        }
+        cinder.delete(snapshot, volume, other);
     }
 
     /**
