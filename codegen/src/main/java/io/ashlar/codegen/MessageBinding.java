@@ -100,6 +100,10 @@ final class MessageBinding {
                     () -> "Optional.of(" + bind(content) + ")",
                     "Optional.empty()");
         }
+        if (Model.isNullable(part.type())) {
+            Part content = part.as(Model.element(part.type()).asType(), part.value());
+            return bindIf(part.value() + " != null", () -> bindPresent(content), "null");
+        }
         return bindPresent(part);
     }
 
@@ -119,20 +123,18 @@ final class MessageBinding {
     private String bindPresent(Part part) {
         TypeMirror type = part.type();
         ProtoField field = field(part.name());
-        if (field != null && field.isRepeated() && !Model.isKind(type, ElementKind.RECORD)) {
+        Optional<Conversion> adapter =
+                mapper.adapters(type)
+                        .filter(each -> Model.isKind(each.stored(), ElementKind.RECORD))
+                        .findFirst();
+        if (field != null && field.isRepeated() && adapter.isEmpty() && !Model.isKind(type, ElementKind.RECORD)) {
             return bindRepeated(part, claim(field));
         }
         if (field != null && !field.isRepeated()) {
             Optional<Conversion> conversion = mapper.conversion(type, field.type());
             if (conversion.isPresent()) {
                 return bindField(claim(field), conversion.get(), part.value());
-            }
-        }
-        Optional<Conversion> adapter =
-                mapper.adapters(type)
-                        .filter(each -> Model.isKind(each.stored(), ElementKind.RECORD))
-                        .findFirst();
-        if (adapter.isPresent()) {
+            } } if (adapter.isPresent()) {
             String variable = mapper.newName("stored");
             statements.append(
                     "var %s = %s;\n".formatted(variable, adapter.get().write(part.value())));

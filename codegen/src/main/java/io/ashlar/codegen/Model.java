@@ -33,6 +33,11 @@ final class Model {
                 && element(type).getQualifiedName().contentEquals(raw.getName());
     }
 
+    static boolean isNullable(TypeMirror type) {
+        return type.getAnnotationMirrors().stream()
+                .anyMatch(each -> name(each.getAnnotationType().asElement()).equals("Nullable"));
+    }
+
     static TypeMirror argument(TypeMirror type, int index) {
         return ((DeclaredType) type).getTypeArguments().get(index);
     }

@@ -21,11 +21,12 @@ import javax.lang.model.util.Types;
 
 /**
  * The source of {@code ProtoMapper}: two methods for each pair of a type and a message. They call
- * the helpers of the class {@code ProtoFields}, which must be in the same package.
+ * the helpers of the class {@code ProtoFields}, which must be in the package of the base, or else in the same one.
  */
 final class ProtoMapperSource {
     private static final String CLASS =
             """
+            %s
             import java.util.Objects;
             import java.util.Optional;
 
@@ -48,7 +49,9 @@ final class ProtoMapperSource {
             """;
 
     private final Types types;
-    private final Element schema;
+    /** The annotated class, and its base. */
+    private final List<Element> schemas = new ArrayList<>();
+
     private final ProtoMapping mapping;
     private final StringBuilder methods = new StringBuilder();
     private final Map<String, Conversion> generated = new HashMap<>();
@@ -75,8 +78,13 @@ final class ProtoMapperSource {
 
     ProtoMapperSource(Types types, Element schema) {
         this.types = types;
-        this.schema = schema;
-        this.mapping = Objects.requireNonNull(schema.getAnnotation(ProtoMapping.class));
+        this.mapping = mappingOf(schema);
+        schemas.add(schema);
+        Model.classes(mapping::base).forEach(base -> schemas.add(Model.element(base)));
+    }
+
+    private static ProtoMapping mappingOf(Element schema) {
+        return Objects.requireNonNull(schema.getAnnotation(ProtoMapping.class));
     }
 
     String text() {
@@ -94,7 +102,8 @@ final class ProtoMapperSource {
         if (!idleRules.isEmpty()) {
             throw new Mismatch("these exceptions apply to nothing: %s", idleRules);
         }
-        return CLASS.formatted(methods);
+        String helpers = schemas.size() > 1 ? "import " + schemas.getLast().getEnclosingElement() + ".ProtoFields;" : "";
+        return CLASS.formatted(helpers, methods);
     }
 
     String newName(String stem) {
@@ -175,13 +184,17 @@ final class ProtoMapperSource {
 
     /** A reader with a second parameter, the class, serves the subtypes too. */
     Stream<Conversion> adapters(TypeMirror type) {
+        return schemas.stream().flatMap(schema -> adapters(schema, type));
+    }
+
+    private Stream<Conversion> adapters(Element schema, TypeMirror type) {
         List<Conversion> adapters = new ArrayList<>();
         for (ExecutableElement reader : ElementFilter.methodsIn(schema.getEnclosedElements())) {
             boolean takesClass = reader.getParameters().size() == 2;
-            TypeMirror result = types.erasure(reader.getReturnType());
+            TypeMirror result = reader.getReturnType();
             if (Model.name(reader).startsWith("read")
                     && (takesClass
-                            ? types.isSubtype(type, result)
+                            ? types.isSubtype(type, types.erasure(result))
                             : types.isSameType(type, result))) {
                 String operands = takesClass ? "(%s, " + type + ".class)" : "(%s)";
                 adapters.add(
@@ -198,10 +211,10 @@ final class ProtoMapperSource {
     List<TypeMirror> cases(TypeMirror union) {
         for (ProtoMapping.Root root : mapping.roots()) {
             if (types.isSameType(Model.classes(root::type).getFirst(), union)) {
-                TypeMirror required = Model.classes(root::required).getFirst();
+                
                 return Model.classes(root::cases).stream()
                         .flatMap(sealed -> Model.cases(sealed).stream())
-                        .filter(record -> types.isSubtype(record, required))
+                        
                         .toList();
             }
         }
@@ -210,7 +223,7 @@ final class ProtoMapperSource {
 
     /** One attribute of a message's exceptions. */
     Stream<String> rules(TypeMirror message, Function<ProtoMapping.Fields, String[]> attribute) {
-        return Stream.of(mapping.exceptions())
+        return schemas.stream().flatMap(schema -> Stream.of(mappingOf(schema).exceptions()))
                 .filter(fields ->
                         Model.classes(fields::of).stream()
                                 .anyMatch(each -> types.isSameType(each, message)))

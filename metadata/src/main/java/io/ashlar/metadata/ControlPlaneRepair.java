@@ -119,7 +119,7 @@ public final class ControlPlaneRepair {
             throws IOException {
         ByteBuf entry = Unpooled.buffer();
         EntryCodec.write(
-                entry, List.of(new Envelope(UUID.randomUUID(), 1, 1, view.index(), command)));
+                entry, view.versions(), List.of(new Envelope(UUID.randomUUID(), 1, 1, view.index(), command)));
         new RemoteLog(engine(generation)).append(leader, ByteBufUtil.getBytes(entry));
     }
 

@@ -128,7 +128,7 @@ public final class MetadataServer implements AutoCloseable {
                 new Submissions(
                         UUID.randomUUID(),
                         engine,
-                        () -> watchers.state().index(),
+                        watchers::state,
                         this::later,
                         timing.commandTimeout());
         barriers =
@@ -366,12 +366,7 @@ public final class MetadataServer implements AutoCloseable {
 
         @Override
         public void submit(Command command, Executor executor, Consumer<Outcome> done) {
-            // It must not even enter the log: a node that cannot decode an entry halts.
-            ControlState view = state();
-            UpgradeRules.refusal(view, view.index(), command)
-                    .ifPresentOrElse(
-                            rejected -> executor.execute(() -> done.accept(rejected)),
-                            () -> submissions.submit(command, executor, done));
+submissions.submit(command, executor, done);
         }
 
         @Override

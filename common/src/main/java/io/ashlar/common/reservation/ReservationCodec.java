@@ -1,5 +1,6 @@
 package io.ashlar.common.reservation;
 
+import io.netty.buffer.Unpooled;
 import io.ashlar.codegen.Variants;
 import io.ashlar.codegen.Variants.Tag;
 import io.ashlar.common.NodeId;
@@ -153,6 +154,17 @@ public final class ReservationCodec {
                 @Tag(code = 11, type = ReservationChange.Protect.class),
                 @Tag(code = 12, type = ReservationChange.Unprotect.class)
             })
+    /** Whether {@link #readChange} would accept the change. */
+    public static boolean isWithinLimits(ReservationChange change) {
+        ByteBuf bytes = Unpooled.buffer();
+        try {
+            writeChange(bytes, change);
+            return readChange(bytes).equals(change);
+        } catch (IllegalArgumentException | WireFormatException _) {
+            return false;
+        }
+    }
+
     public static ReservationChange readChange(ByteBuf in) {
         return ReservationChangeVariants.read(Wire.readByte(in), in);
     }

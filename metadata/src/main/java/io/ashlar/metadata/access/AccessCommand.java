@@ -1,5 +1,6 @@
 package io.ashlar.metadata.access;
 
+import io.ashlar.common.queue.Request;
 import io.ashlar.common.Check;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.crypt.Sealed;
@@ -20,7 +21,7 @@ public sealed interface AccessCommand extends Command {
      *
      * @param creatorHash of the creator's secret; empty if the creator is a node or its local token
      */
-    record IssueToken(ApiToken token, String creatorHash) implements AccessCommand, Version2 {}
+    record IssueToken(ApiToken token, String creatorHash) implements AccessCommand {}
 
     /** Deletes an API token, and keeps the tokens that it created. */
     record RevokeToken(String name) implements AccessCommand {}
@@ -30,7 +31,7 @@ public sealed interface AccessCommand extends Command {
      *
      * @param spared a descendant that is kept, with its own descendants; empty for none
      */
-    record RevokeTokenTree(String name, String spared) implements AccessCommand, Version2 {}
+    record RevokeTokenTree(String name, String spared) implements AccessCommand {}
 
     /**
      * Records the key that a node authenticates with, and revokes its former one.
@@ -48,10 +49,6 @@ public sealed interface AccessCommand extends Command {
             Command.checkIsNoRequest(change);
         }
 
-        @Override
-        public int formatVersion() {
-            return change.formatVersion();
-        }
     }
 
     /**
@@ -67,14 +64,8 @@ public sealed interface AccessCommand extends Command {
     /**
      * @param settings empty to turn single sign-on off
      */
-    record SetSso(Optional<SsoSettings> settings) implements AccessCommand, Version3 {
-
-        @Override
-        public int formatVersion() {
-            return settings.map(SsoSettings::formatVersion).orElse(3);
-        }
-    }
+    record SetSso(Optional<SsoSettings> settings) implements AccessCommand {}
 
     /** Replaces the client secret of single sign-on by the same one under another cluster key. */
-    record ResealClientSecret(Sealed expected, Sealed secret) implements AccessCommand, Version4 {}
+    record ResealClientSecret(Sealed expected, Sealed secret) implements AccessCommand {}
 }

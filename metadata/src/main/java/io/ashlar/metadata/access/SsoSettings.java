@@ -45,10 +45,6 @@ public record SsoSettings(
         scopes = List.copyOf(scopes);
     }
 
-    public int formatVersion() {
-        return scopes.isEmpty() && clientSecret.isEmpty() ? 3 : 4;
-    }
-
     /**
      * The associated data of the sealed client secret, so that no command can send it to another
      * provider.

@@ -17,15 +17,10 @@ public sealed interface BackupCommand extends Command {
      * @param expected its present secrets; empty if it must be new
      */
     record SetBackupRepository(BackupRepository repository, Optional<Sealed> expected)
-            implements BackupCommand, Version2 {
-        @Override
-        public int formatVersion() {
-            return repository.formatVersion();
-        }
-    }
+            implements BackupCommand {}
 
     /** Removes a repository that is not in use. Its backups stay. */
-    record DeleteBackupRepository(String name) implements BackupCommand, Version2 {}
+    record DeleteBackupRepository(String name) implements BackupCommand {}
 
     /**
      * Creates or updates a backup policy.
@@ -38,12 +33,7 @@ public sealed interface BackupCommand extends Command {
             BackupPolicy.Settings settings,
             UUID series,
             long millis)
-            implements BackupCommand, Version2 {
-        @Override
-        public int formatVersion() {
-            return settings.formatVersion();
-        }
-    }
+            implements BackupCommand {}
 
     /**
      * Like {@link SetBackupPolicy}, but keeps the policy's other volumes, so that concurrent
@@ -61,34 +51,24 @@ public sealed interface BackupCommand extends Command {
             implements BackupCommand, Version6 {}
 
     /** Deletes a policy. Its backups stay. */
-    record DeleteBackupPolicy(String name) implements BackupCommand, Version2 {}
+    record DeleteBackupPolicy(String name) implements BackupCommand {}
 
     /** Replaces the status of a policy that is still at that revision. */
     record SetBackupStatus(String policy, long expectedRevision, BackupStatus status)
-            implements BackupCommand, Version2 {
-        @Override
-        public int formatVersion() {
-            return status.formatVersion();
-        }
-    }
+            implements BackupCommand {}
 
     /**
      * Changes a policy's status and takes snapshots, which become the layers of its running backup.
      */
     record BeginBackup(SetBackupStatus change, SnapshotCommand.TakeSnapshots snapshots)
-            implements BackupCommand, Version2 {
-        @Override
-        public int formatVersion() {
-            return change.formatVersion();
-        }
-    }
+            implements BackupCommand {}
 
     /**
      * Creates a volume that reads as its base, and starts the job that fills it. The result's value
      * is the volume's id.
      */
     record CreateWithBase(Command creation, ExternalBase base, JobStamp stamp)
-            implements BackupCommand, Version2 {
+            implements BackupCommand {
         public CreateWithBase {
             Command.checkIsNoRequest(creation);
         }

@@ -73,10 +73,6 @@ public record BackupPolicy(
                     BackupSelection.NONE);
         }
 
-        public int formatVersion() {
-            return selection.equals(BackupSelection.NONE) ? 2 : 3;
-        }
-
         /** The latest scheduled time up to now; 0 without a schedule. */
         public long due(long nowMillis) {
             long every = everySeconds * 1000;

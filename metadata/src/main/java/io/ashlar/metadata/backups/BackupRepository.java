@@ -37,10 +37,6 @@ public record BackupRepository(
         public static final Options NONE = new Options(false, false, false, 0, 0);
     }
 
-    public int formatVersion() {
-        return options.equals(Options.NONE) ? 2 : 3;
-    }
-
     /** Format version 3 refuses any other repository. */
     public boolean isWithinLimits() {
         return Stream.of(url, endpoint, region, accessKeyId)

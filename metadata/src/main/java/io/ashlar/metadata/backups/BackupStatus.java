@@ -125,13 +125,6 @@ public record BackupStatus(
                 .toString();
     }
 
-    public int formatVersion() {
-        if (!ledger.extraMillis.isEmpty()) {
-            return 4;
-        }
-        return ledger.equals(Ledger.NONE) ? 2 : 3;
-    }
-
     /** Format version 3 refuses any other status. */
     public boolean isWithinLimits() {
         List<BackupRun> runs = Stream.concat(running.stream(), last.stream()).toList();

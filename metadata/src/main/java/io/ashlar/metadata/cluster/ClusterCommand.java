@@ -24,34 +24,43 @@ import java.util.UUID;
 
 /** The commands for nodes, pools, placement groups, upgrades and recoveries. */
 public sealed interface ClusterCommand extends Command {
+    /** Applies all changes in order, or none. Its value is that of the last. */
+    record Batch(List<Command> changes) implements ClusterCommand, Version6 {
+        public Batch {
+            changes = List.copyOf(changes);
+            Check.argument(!changes.isEmpty(), "an empty batch");
+            changes.forEach(Command::checkIsNoRequest);
+        }
+    }
+
     /**
      * Sets how many nodes vote in Raft. The leader then changes the voters one at a time.
      *
      * @param count 1, 3, 5 or 7, and at most the number of nodes; 0 to unset it
      */
-    record SetVoters(int count) implements ClusterCommand, Version2 {}
+    record SetVoters(int count) implements ClusterCommand {}
 
     /** Sets how the nodes choose their failover timers. */
-    record SetFailover(FailoverMode mode) implements ClusterCommand, Version4 {}
+    record SetFailover(FailoverMode mode) implements ClusterCommand {}
 
     /**
      * @param name empty for none
      */
-    record NameCluster(String name) implements ClusterCommand, Version5 {}
+    record NameCluster(String name) implements ClusterCommand {}
 
     /**
      * Splits every group of a pool (docs/protocol.md, "Splits").
      *
      * @param groups the new number of groups: a higher power of two
      */
-    record SplitPool(int pool, int groups) implements ClusterCommand, Version2 {}
+    record SplitPool(int pool, int groups) implements ClusterCommand {}
 
     /**
      * Changes a pool's number of replicas; the planner then adds or removes them. A higher minimum
      * would stop writes, so it takes effect only as far as every group has that many members. The
      * control loop raises it to the rest with {@link RaiseInSyncMin}.
      */
-    record SetReplicas(int pool, int replicas, int inSyncMin) implements ClusterCommand, Version2 {}
+    record SetReplicas(int pool, int replicas, int inSyncMin) implements ClusterCommand {}
 
     /**
      * Sets or removes a pool's erasure code.
@@ -59,27 +68,27 @@ public sealed interface ClusterCommand extends Command {
      * @param coldSeconds how long data must be unchanged before it is encoded
      */
     record SetCoding(int pool, Optional<ErasureCode> code, long coldSeconds)
-            implements ClusterCommand, Version3 {}
+            implements ClusterCommand {}
 
     /** Begins a revision of a pool's coding, unless another has begun since the expected one. */
     record PlaceFragments(
             int pool, long expectedRevision, FragmentLayout layout, boolean isBalancing)
-            implements ClusterCommand, Version3 {}
+            implements ClusterCommand {}
 
     /** Reports that a group's stripes conform to a revision. Only its present primary may. */
     record ReportStripes(PgId pg, long primaryEpoch, long revision)
-            implements ClusterCommand, Version3 {}
+            implements ClusterCommand {}
 
     /** Like {@link ReportStripes}, except for remnants: stripes of which every block is lost. */
-    record ReportRemnants(ReportStripes report) implements ClusterCommand, Version4 {}
+    record ReportRemnants(ReportStripes report) implements ClusterCommand {}
 
     /** Reports that a group has verified its fragments in a round. Only its present primary may. */
     record ReportInventory(PgId pg, long primaryEpoch, long round)
-            implements ClusterCommand, Version4 {}
+            implements ClusterCommand {}
 
     /** Replaces a group's recorded damage. Only its present primary may. */
     record ReportDamage(PgId pg, long primaryEpoch, GroupDamage damage)
-            implements ClusterCommand, Version4 {}
+            implements ClusterCommand {}
 
     /**
      * Reports the devices on which a new process holds a pool's fragments.
@@ -87,37 +96,37 @@ public sealed interface ClusterCommand extends Command {
      * @param seals for each, the incarnation of the process that has sealed it, or 0
      */
     record ReportHolders(int pool, ProcessId process, SortedMap<DeviceId, Long> seals)
-            implements ClusterCommand, Version4 {}
+            implements ClusterCommand {}
 
     /** Like {@link RemoveNode}, even if the node has fragments that cannot be rebuilt. */
-    record DiscardNode(NodeId node) implements ClusterCommand, Version4 {}
+    record DiscardNode(NodeId node) implements ClusterCommand {}
 
     /** Raises a pool's minimum towards the one that {@link SetReplicas} asked for. */
-    record RaiseInSyncMin(int pool) implements ClusterCommand, Version2 {}
+    record RaiseInSyncMin(int pool) implements ClusterCommand {}
 
     /** Registers a process together with its traits. */
-    record DescribeNode(Announce announce, NodeTraits traits) implements ClusterCommand, Version3 {}
+    record DescribeNode(Announce announce, NodeTraits traits) implements ClusterCommand {}
 
     /**
      * @param site empty for the one in the node's configuration
      */
-    record SetNodeSite(NodeId node, String site) implements ClusterCommand, Version3 {}
+    record SetNodeSite(NodeId node, String site) implements ClusterCommand {}
 
     /**
      * @param deviceClass empty for the one that the node reports
      */
     record SetDeviceClass(NodeId node, DeviceId device, Optional<DeviceClass> deviceClass)
-            implements ClusterCommand, Version3 {}
+            implements ClusterCommand {}
 
     /** Creates a pool that has a layout from the start. */
     record CreatePoolWithLayout(CreatePool create, PoolLayout layout)
-            implements ClusterCommand, Version3 {}
+            implements ClusterCommand {}
 
     /** Changes a pool's layout together with its replicas, since each limits the other. */
-    record SetLayout(SetReplicas replicas, PoolLayout layout) implements ClusterCommand, Version3 {}
+    record SetLayout(SetReplicas replicas, PoolLayout layout) implements ClusterCommand {}
 
     /** See {@link SiteBook#preferred}. */
-    record PreferSite(String site) implements ClusterCommand, Version3 {}
+    record PreferSite(String site) implements ClusterCommand {}
 
     /**
      * Binds a member to another device of its node, in a configuration at {@code epoch + 1}. With
@@ -126,11 +135,11 @@ public sealed interface ClusterCommand extends Command {
      * @param member the member's process, which proposes this
      */
     record MoveReplica(PgId pg, long expectedEpoch, ProcessId member, DeviceId device)
-            implements ClusterCommand, Version2 {}
+            implements ClusterCommand {}
 
     /** Records scrub progress. Groups of which the node is no longer primary are ignored. */
     record NoteScrubs(NodeId primary, SortedMap<PgId, ScrubMark> marks)
-            implements ClusterCommand, Version2 {
+            implements ClusterCommand {
         public NoteScrubs {
             marks = Collections.unmodifiableSortedMap(new TreeMap<>(marks));
         }
@@ -138,11 +147,11 @@ public sealed interface ClusterCommand extends Command {
 
     /** Starts or ends the drain of one device. Its node moves the replicas to its other devices. */
     record DrainDevice(NodeId node, DeviceId device, boolean isDraining)
-            implements ClusterCommand, Version2 {}
+            implements ClusterCommand {}
 
     /** Replaces a node's NVMe/RDMA portals. Rejected unless the process is the registered one. */
     record SetRdmaPortals(ProcessId process, List<String> portals)
-            implements ClusterCommand, Version2 {
+            implements ClusterCommand {
         public SetRdmaPortals {
             portals = List.copyOf(portals);
         }
@@ -185,10 +194,6 @@ public sealed interface ClusterCommand extends Command {
                     : ((ReturnNode) registration).node();
         }
 
-        @Override
-        public int formatVersion() {
-            return registration.formatVersion();
-        }
     }
 
     /**
@@ -298,7 +303,7 @@ public sealed interface ClusterCommand extends Command {
      * proposer's start. The end of that log becomes one of the group's {@link RestartPoints}.
      */
     record ResumeGroup(ReconfigureGroup change, long lastEpoch, long lastSequence)
-            implements ClusterCommand, Version4 {}
+            implements ClusterCommand {}
 
     /**
      * Like {@link ReconfigureGroup.Change.Petition}, but the former primary stays a member.
@@ -308,15 +313,15 @@ public sealed interface ClusterCommand extends Command {
      */
     record DemotePrimary(
             PgId pg, long expectedEpoch, ProcessId proposer, Optional<LogEnd> restartPoint)
-            implements ClusterCommand, Version4 {
+            implements ClusterCommand {
         public record LogEnd(long epoch, long sequence) {}
     }
 
     /** Records that a node has acted on another {@link History}, and does not start. */
-    record ReportDivergence(NodeId node) implements ClusterCommand, Version4 {}
+    record ReportDivergence(NodeId node) implements ClusterCommand {}
 
     /** Records that a process has started with a disk that lacks committed entries. */
-    record ReportRestore(ProcessId process) implements ClusterCommand, Version5 {}
+    record ReportRestore(ProcessId process) implements ClusterCommand {}
 
     /** Sets a group's target replicas and preferred primary. Does not change the epoch. */
     record RetargetGroup(PgId pg, Placement expected, Placement wanted) implements ClusterCommand {}
@@ -325,7 +330,7 @@ public sealed interface ClusterCommand extends Command {
     record LimitPool(int pool, QosLimits limits) implements ClusterCommand {}
 
     /** Sets the latency above which a pool's volumes are throttled by weight; 0 for none. */
-    record SetPoolLatency(int pool, long micros) implements ClusterCommand, Version3 {}
+    record SetPoolLatency(int pool, long micros) implements ClusterCommand {}
 
     /** Gives a node a free range of NVMe controller ids, unless it has one. */
     record ClaimControllerRange(NodeId node) implements ClusterCommand {}

@@ -14,9 +14,6 @@ import java.util.TreeMap;
  * @param classes of its devices, configured or detected
  */
 public record NodeTraits(boolean isWitness, String site, SortedMap<DeviceId, DeviceClass> classes) {
-    /** The first format version that has them. */
-    public static final int FORMAT_VERSION = 3;
-
     /** The traits of a node that has reported none. */
     public static final NodeTraits NONE = new NodeTraits(false, "", Collections.emptySortedMap());
 

@@ -11,7 +11,6 @@ import java.util.List;
  * @param index of the last command
  */
 public record Timeline(List<Segment> segments, long index) {
-    public static final int FORMAT_VERSION = 4;
     public static final int SEGMENTS_MAX = 512;
     public static final Timeline NONE = new Timeline(List.of(), 0);
 

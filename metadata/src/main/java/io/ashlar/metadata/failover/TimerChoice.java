@@ -121,9 +121,7 @@ public final class TimerChoice {
     public synchronized Announcement update(ControlState view) {
         long now = clock.nanos();
         mode =
-                view.versions().active() >= 4
-                        ? view.administration().failover()
-                        : FailoverMode.STANDARD;
+                view.administration().failover();
         if (waitingSinceNanos == NEVER) {
             waitingSinceNanos = now;
         }

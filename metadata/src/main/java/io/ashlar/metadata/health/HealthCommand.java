@@ -9,7 +9,7 @@ import java.util.Optional;
 public sealed interface HealthCommand extends Command {
     /** Records which health conditions are present at a time; the events of all others end. */
     record NoteConditions(List<ClusterEvent> present, long millis)
-            implements HealthCommand, Version2 {
+            implements HealthCommand {
         public NoteConditions {
             present = List.copyOf(present);
         }
@@ -25,11 +25,11 @@ public sealed interface HealthCommand extends Command {
      * @param expected its present settings; empty if it is new
      */
     record SetChannel(String name, Optional<Sealed> expected, Optional<NotificationChannel> channel)
-            implements HealthCommand, Version3 {}
+            implements HealthCommand {}
 
     /** Records the result of an attempt to send a message. */
     record NoteDelivery(String channel, List<ClusterEvent> announced, String error)
-            implements HealthCommand, Version3 {
+            implements HealthCommand {
         public NoteDelivery {
             announced = List.copyOf(announced);
         }

@@ -25,12 +25,7 @@ public sealed interface HostCommand extends Command {
     record UnmapFromEveryHost(VolumeId volume) implements HostCommand {}
 
     /** Creates a host. */
-    record CreateHost(String host) implements HostCommand {
-        @Override
-        public int formatVersion() {
-            return Names.formatVersionOfHost(host);
-        }
-    }
+    record CreateHost(String host) implements HostCommand {}
 
     /**
      * Removes a host's CHAP secrets. Established sessions are not affected. Versions before cluster
@@ -50,12 +45,7 @@ public sealed interface HostCommand extends Command {
             implements HostCommand {}
 
     /** Adds or removes an NQN of a host. Connections that use a removed NQN are closed. */
-    record SetNqn(String host, String nqn, boolean isIts) implements HostCommand {
-        @Override
-        public int formatVersion() {
-            return isIts ? Names.formatVersionOfHost(nqn) : 1;
-        }
-    }
+    record SetNqn(String host, String nqn, boolean isIts) implements HostCommand {}
 
     /**
      * Sets, removes or re-encrypts the NVMe keys of a known host. Established queues are not
@@ -111,15 +101,15 @@ public sealed interface HostCommand extends Command {
             int lun,
             MappingMode mode,
             boolean avoidsFreedLuns)
-            implements HostCommand, Version2 {}
+            implements HostCommand {}
 
     /** Takes all access from a host, or gives it back. Its mappings are kept. */
-    record FenceHost(String host, boolean isFenced) implements HostCommand, Version2 {}
+    record FenceHost(String host, boolean isFenced) implements HostCommand {}
 
     /**
      * @param site empty for none
      */
-    record SetHostSite(String host, String site) implements HostCommand, Version3 {}
+    record SetHostSite(String host, String site) implements HostCommand {}
 
     /**
      * Releases the LUNs that hosts without a session have lost between two log indexes, and old
@@ -128,7 +118,7 @@ public sealed interface HostCommand extends Command {
      * @param idleHosts those without a recent session; the empty name stands for all hosts at once
      */
     record ReviewLuns(long afterIndex, long throughIndex, SortedSet<String> idleHosts, long millis)
-            implements HostCommand, Version5 {}
+            implements HostCommand {}
 
     /**
      * Records what a node has seen of its hosts, in the order of the components. A node has one
@@ -152,7 +142,7 @@ public sealed interface HostCommand extends Command {
     }
 
     /** Applies a change only if it removes no mapping, as deleting a mapped volume would. */
-    record KeepMappings(Command change) implements HostCommand, Version2 {
+    record KeepMappings(Command change) implements HostCommand {
         public KeepMappings {
             Command.checkIsNoRequest(change);
         }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /** The commands about locks. A field {@code millis} is the proposer's wall clock. */
-public sealed interface LockCommand extends Command.Version3 {
+public sealed interface LockCommand extends Command {
     /** Locks a snapshot, or extends its lock. */
     record LockSnapshot(VolumeId volume, long layer, long millis, long untilMillis)
             implements LockCommand {}
@@ -30,7 +30,7 @@ public sealed interface LockCommand extends Command.Version3 {
             long dueMillis,
             long millis,
             SortedMap<VolumeId, Long> held)
-            implements LockCommand, Command.Version4 {}
+            implements LockCommand {}
 
     /** Also raises the time in the trash to its minimum. */
     record SetLock(LockSettings settings) implements LockCommand {}

@@ -26,31 +26,31 @@ import io.ashlar.metadata.snapshots.rules.SnapshotViews;
 import io.ashlar.metadata.state.ControlState;
 
 /**
- * The rules of format versions 2 to 6 that hold for every command. They compare the state before
+ * The rules that hold for every command. They compare the state before
  * and after it, so a new command is covered without knowing of them. A command can be nested in
  * another, so they must be idempotent. They examine only the objects that the command has changed.
  */
-public final class Constraints {
+final class Constraints {
     private Constraints() {}
 
-    public static Result enforce(Step step, Command command, Result result) {
+    static Result enforce(Step step, Command command, Result result) {
         ControlState after = result.state();
-        if (step.state().versions().active() >= 2 && isAffected(step.state(), after)) {
-            after = ofVersion2(step, command, after);
+        if (StateChange.affectsVolumes(step.state(), after)) {
+            after = ofMappingsAndProjects(step, command, after);
         }
-        if (step.isVersion3()) {
-            after = ofVersion3(step, command, after);
+        after = ofLocksAndShares(step, command, after);
+        if (StateChange.affectsVolumes(step.state(), after)) {
+            var change = new StateChange(step.state(), after);
+            after = ScheduleMembership.tidied(
+                    change, step.isFormat6() ? after : HeldLuns.recorded(change, step.index()));
         }
-        if (step.isVersion4()) {
-            after = ofVersion4(step, command, after);
+        if (step.isFormat6()) {
+            after = StaleViews.enforced(step, command, ViewerSessions.tidied(step.state(), after, step.index()));
         }
-        if (step.isVersion5() && isAffected(step.state(), after)) {
-            after = ofVersion5(step, after);
-        }
-        return result.with(step.isVersion6() ? ofVersion6(step, command, after) : after);
+        return result.with(after);
     }
 
-    private static ControlState ofVersion2(Step step, Command command, ControlState changed) {
+    private static ControlState ofMappingsAndProjects(Step step, Command command, ControlState changed) {
         ControlState before = step.state();
         ControlState after = SnapshotViews.tidied(new StateChange(before, changed));
         after = ProjectRules.tidied(before, after);
@@ -60,7 +60,7 @@ public final class Constraints {
 
         MappingRules.checkExclusivity(step, change, after);
         if (step.checksQuotas()) {
-            ProjectQuotas.check(step, command, change);
+            new ProjectQuotas().check(step, command, change);
         }
         ProjectRules.checkSchedules(change);
         SnapshotViews.check(step, change, after);
@@ -69,7 +69,7 @@ public final class Constraints {
         return after;
     }
 
-    private static ControlState ofVersion3(Step step, Command command, ControlState changed) {
+    private static ControlState ofLocksAndShares(Step step, Command command, ControlState changed) {
         ControlState after = VolumeJobs.tidied(new StateChange(step.state(), changed));
         after = SettingRules.recorded(command, new StateChange(step.state(), after));
         after = LockConstraints.recorded(new StateChange(step.state(), after));
@@ -77,40 +77,10 @@ public final class Constraints {
         LockConstraints.check(step, command, after);
         if (step.checksQuotas()) {
             Shares.check(step, command, after);
-        }
-        return after;
-    }
-
-    private static ControlState ofVersion4(Step step, Command command, ControlState after) {
-        if (step.checksQuotas()) {
             var change = new StateChange(step.state(), after);
             LockQuotas.check(command, change);
             LockingSchedules.check(command, change);
         }
         return DelayedChanges.tidied(step, after);
-    }
-
-    private static ControlState ofVersion5(Step step, ControlState changed) {
-        var change = new StateChange(step.state(), changed);
-        return ScheduleMembership.tidied(
-                change, step.isVersion6() ? changed : HeldLuns.recorded(change, step.index()));
-    }
-
-    private static ControlState ofVersion6(Step step, Command command, ControlState after) {
-        return StaleViews.enforced(
-                step, command, ViewerSessions.tidied(step.state(), after, step.index()));
-    }
-
-    @SuppressWarnings("ReferenceEquality") // an unchanged component is the same instance
-    private static boolean isAffected(ControlState before, ControlState after) {
-        return before.volumes() != after.volumes()
-                || before.hosts() != after.hosts()
-                || before.mappings() != after.mappings()
-                || before.hostGroups() != after.hostGroups()
-                || before.schedules() != after.schedules()
-                || before.imports() != after.imports()
-                || before.jobs().nextId() != after.jobs().nextId()
-                || before.mappingBook() != after.mappingBook()
-                || before.projects() != after.projects();
     }
 }

@@ -1,5 +1,10 @@
 package io.ashlar.metadata.machine;
 
+import io.ashlar.metadata.legacy.rules.FormerMachine;
+import io.ashlar.metadata.model.NewerFormatException;
+import io.ashlar.metadata.rules.SizeLimits;
+import java.util.function.LongSupplier;
+import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.common.Check;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.access.rules.AccessRules;
@@ -55,6 +60,8 @@ public final class ControlStateMachine {
                 }
             };
 
+    private static final Step.Machine FORMER = new FormerMachine(ControlStateMachine::dispatch);
+
     private ControlStateMachine() {}
 
     /**
@@ -63,22 +70,27 @@ public final class ControlStateMachine {
      * @param index its log index; commands of one log entry share it, so it may equal the state's
      */
     public static Result apply(ControlState state, long index, Command command) {
-        return new Step(state, index, true, ViewPolicy.REFUSE, MACHINE)
-                .attempt(step -> apply(step, command));
+        Check.invariant(
+                index >= state.index(), "command at %s after state at %s", index, state.index());
+        Step.Machine machine = state.versions().isTooOldToServe() ? FORMER : MACHINE;
+        return new Step(state, index, true, ViewPolicy.REFUSE, machine)
+                .attempt(step -> machine.apply(step, command));
+    }
+
+    /** See {@link ControlState#inTerm}. */
+    public static ControlState inTerm(ControlState state, long term, LongSupplier hash) {
+        return FormerMachine.recordsTerms(state) ? state.inTerm(term, hash) : state;
     }
 
     private static Result apply(Step step, Command command) {
-        ControlState state = step.state();
-        long index = step.index();
-        Check.invariant(
-                index >= state.index(), "command at %s after state at %s", index, state.index());
-        Optional<Outcome.Rejected> tooNew = UpgradeRules.refusal(state, index, command);
-        if (tooNew.isPresent()) {
-            throw new Rejection(tooNew.get().reason(), tooNew.get().message());
+        if (command instanceof Command.Version6 && !step.isFormat6()) {
+            throw new Rejection(
+                    Reason.VERSION, NewerFormatException.refusal(6, step.state().versions().active()));
         }
+        SizeLimits.check(command);
         Result result = dispatch(step, command);
-        // The change within a request has been checked already.
-        return command instanceof AccessCommand.Administer
+        // The changes within these have been checked already.
+        return command instanceof AccessCommand.Administer || command instanceof ClusterCommand.Batch
                 ? result
                 : Constraints.enforce(step, command, result);
     }
@@ -98,35 +110,5 @@ public final class ControlStateMachine {
             case HealthCommand c -> HealthMuteRules.apply(step, c);
             default -> throw new IllegalArgumentException("no rules for " + command.getClass());
         };
-    }
-
-    /**
-     * Before format version 3 the state machine does not check the bounds of {@link Shares}, so the
-     * API does, on its own view. Concurrent requests can exceed a bound slightly, but stay far
-     * below what an older build decodes.
-     */
-    public static Optional<Outcome.Rejected> refusalBeforeFinalize(
-            ControlState state, Command command) {
-        if (state.versions().active() >= 3) {
-            return Optional.empty();
-        }
-        long index = state.index() + 1;
-        ControlState after = apply(state, index, command).state();
-        Result result =
-                new Step(state, index, true, ViewPolicy.REFUSE, MACHINE)
-                        .attempt(step -> checkBounds(step, command, after));
-        return result.outcome() instanceof Outcome.Rejected rejected
-                ? Optional.of(rejected)
-                : Optional.empty();
-    }
-
-    private static Result checkBounds(Step step, Command command, ControlState after) {
-        if (command instanceof AccessCommand.Administer(var request, var change)) {
-            AdministrationRules.checkSteps(request);
-            Shares.check(step, change, after);
-        } else {
-            Shares.check(step, command, after);
-        }
-        return step.applied(after);
     }
 }

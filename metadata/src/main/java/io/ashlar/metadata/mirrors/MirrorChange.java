@@ -12,18 +12,6 @@ public sealed interface MirrorChange {
     /** A change for which the owners of all the mirror's volumes must hold I/O. */
     sealed interface BehindBarrier extends MirrorChange {}
 
-    /** A change that is new in format version 3. */
-    sealed interface Version3 extends MirrorChange {
-        @Override
-        default int formatVersion() {
-            return 3;
-        }
-    }
-
-    default int formatVersion() {
-        return 2;
-    }
-
     /** Replaces the settings. */
     record Configure(Mirror.Settings settings) implements MirrorChange {}
 
@@ -104,23 +92,23 @@ public sealed interface MirrorChange {
     record Delete(Mirror.Role from) implements BehindBarrier {}
 
     /** Like {@link Begin}, with what the transfer carries besides data. */
-    record BeginWith(Begin begin, MirrorIncoming incoming) implements BehindBarrier, Version3 {}
+    record BeginWith(Begin begin, MirrorIncoming incoming) implements BehindBarrier {}
 
     /** Asks the source for a newer point, because the transfer keeps failing. */
-    record Stall(UUID stream) implements Version3 {}
+    record Stall(UUID stream) implements MirrorChange {}
 
     /**
      * Deletes the source's pending points that the destination has skipped.
      *
      * @param receiving the point whose transfer it has begun
      */
-    record Supersede(UUID receiving) implements Version3 {}
+    record Supersede(UUID receiving) implements MirrorChange {}
 
     /** Records the worker's observations. */
-    record Observe(MirrorObservations observed) implements Version3 {}
+    record Observe(MirrorObservations observed) implements MirrorChange {}
 
     /** Sets whether users' snapshots are mirrored. */
-    record SetSnapshots(boolean areMirrored) implements Version3 {}
+    record SetSnapshots(boolean areMirrored) implements MirrorChange {}
 
     /**
      * Brings the snapshots of a destination's volume in line with the source's.
@@ -130,11 +118,11 @@ public sealed interface MirrorChange {
      */
     record AlignSnapshots(
             VolumeId volume, SortedMap<Long, MirrorSnapshot> present, SortedSet<Long> deleted)
-            implements Version3 {}
+            implements MirrorChange {}
 
     /** Sets the pool of a destination's future copies to that of its present ones. */
-    record SetPool(String pool) implements Version3 {}
+    record SetPool(String pool) implements MirrorChange {}
 
     /** Clears the mismatch of a source that was promoted despite it. */
-    record Accept() implements Version3 {}
+    record Accept() implements MirrorChange {}
 }

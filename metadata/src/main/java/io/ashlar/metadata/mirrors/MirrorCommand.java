@@ -14,10 +14,10 @@ public sealed interface MirrorCommand extends Command {
      * @param expected its present record; empty if it must be new
      */
     record SetMirrorPeer(MirrorPeer peer, Optional<MirrorPeer> expected)
-            implements MirrorCommand, Version2 {}
+            implements MirrorCommand {}
 
     /** Revokes a peer's token. Its mirrors stay, and fail until it is paired again. */
-    record DeleteMirrorPeer(String name) implements MirrorCommand, Version2 {}
+    record DeleteMirrorPeer(String name) implements MirrorCommand {}
 
     /**
      * Creates this cluster's side of a mirror.
@@ -32,7 +32,7 @@ public sealed interface MirrorCommand extends Command {
             SortedMap<VolumeId, UUID> volumes,
             String pool,
             Mirror.Settings settings)
-            implements MirrorCommand, Version2 {}
+            implements MirrorCommand {}
 
     /**
      * Changes a mirror.
@@ -42,16 +42,12 @@ public sealed interface MirrorCommand extends Command {
      */
     record ChangeMirror(
             UUID mirror, long expectedRevision, SortedMap<VolumeId, Long> held, MirrorChange change)
-            implements MirrorCommand, Version2 {
+            implements MirrorCommand {
         public ChangeMirror {
             if (change instanceof MirrorChange.AddCopy add) {
                 Command.checkIsNoRequest(add.creation());
             }
         }
 
-        @Override
-        public int formatVersion() {
-            return change.formatVersion();
-        }
     }
 }

@@ -60,11 +60,6 @@ public final class Names {
                 && text.chars().noneMatch(c -> c == ' ' || Character.isISOControl(c));
     }
 
-    /** The format version that a host's name needs: version 1 has only ASCII. */
-    public static int formatVersionOfHost(String text) {
-        return isHost(text) && !isWord(text, Limits.HOST_MAX) ? 2 : 1;
-    }
-
     private static boolean isIn(char c, char first, char last) {
         return c >= first && c <= last;
     }

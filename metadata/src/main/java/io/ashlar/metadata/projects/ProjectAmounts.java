@@ -24,11 +24,6 @@ public record ProjectAmounts(
         this(bytes, volumes, snapshots, hosts, UNLIMITED, UNLIMITED);
     }
 
-    /** The format version that a command needs to set these quotas. */
-    int formatVersion() {
-        return snapshotBytes == UNLIMITED && lockSeconds == UNLIMITED ? 2 : 4;
-    }
-
     public ProjectAmounts withSnapshots(long count, long sizes) {
         return new ProjectAmounts(bytes, volumes, count, hosts, sizes, lockSeconds);
     }

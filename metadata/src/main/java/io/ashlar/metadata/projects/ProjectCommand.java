@@ -8,7 +8,7 @@ public sealed interface ProjectCommand extends Command {
      * Applies a change on behalf of a project. Names in it are local to the project, it can refer
      * only to the project's objects, and what it creates joins the project.
      */
-    record InProject(String project, Command change) implements ProjectCommand, Version2 {
+    record InProject(String project, Command change) implements ProjectCommand {
         public InProject {
             Command.checkIsNoRequest(change);
         }
@@ -16,25 +16,15 @@ public sealed interface ProjectCommand extends Command {
 
     /** Creates a project. One that exists must have the same quotas. */
     record CreateProject(String project, ProjectAmounts quotas)
-            implements ProjectCommand, Version2 {
-        @Override
-        public int formatVersion() {
-            return quotas.formatVersion();
-        }
-    }
+            implements ProjectCommand {}
 
     /** Replaces a project's quotas. They may be below its usage, which then cannot grow. */
-    record SetQuotas(String project, ProjectAmounts quotas) implements ProjectCommand, Version2 {
-        @Override
-        public int formatVersion() {
-            return quotas.formatVersion();
-        }
-    }
+    record SetQuotas(String project, ProjectAmounts quotas) implements ProjectCommand {}
 
     /** Deletes a project that has nothing in it. */
-    record DeleteProject(String project) implements ProjectCommand, Version2 {}
+    record DeleteProject(String project) implements ProjectCommand {}
 
     /** Puts a host into a project, or takes it out. */
     record AssignHost(String project, String host, boolean isMember)
-            implements ProjectCommand, Version2 {}
+            implements ProjectCommand {}
 }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.recovery;
 
+import io.ashlar.metadata.legacy.rules.FormerMachine;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
@@ -88,7 +89,7 @@ public final class RecoveryPlan {
     private RecoveryPlan(
             SavedState saved, List<Survey> surveys, List<Recovery> abandoned, long nowMillis) {
         this.saved = saved;
-        this.old = StoredSplits.splitState(saved.state(), surveys);
+        this.old = StoredSplits.splitState(FormerMachine.finalized(saved.state()), surveys);
         this.isOutdated = !old.pools().equals(saved.state().pools());
         this.surveys = List.copyOf(surveys);
         this.missingWitnesses = missingWitnesses(old, surveys);
@@ -212,7 +213,7 @@ public final class RecoveryPlan {
         });
     }
 
-    /** The state may be older than a pool's stripes, and even than their format version. */
+    /** The state may be older than a pool's stripes. */
     private void recoverCodings() {
         for (Pool pool : old.pools().values()) {
             if (pool.coding().isActive() || poolsWithStripes.contains(pool.id())) {
@@ -222,17 +223,8 @@ public final class RecoveryPlan {
                                         state.nodes().values(),
                                         Math.max(state.index(), pool.coding().revision() + 1),
                                         state.groupsOf(pool.id()));
-                Versions versions = state.versions();
-
-                FragmentInventory inventory =
-                        versions.active() < 4
-                                ? pool.inventory()
-                                : pool.inventory()
-                                        .adapted(pool.coding(), coding, state.nodes())
-                                        .recovered();
-                state =
-                        state.withPool(pool.withCoding(coding).withInventory(inventory), List.of())
-                                .withVersions(versions.withActive(Math.max(versions.active(), 3)));
+FragmentInventory inventory = pool.inventory().adapted(pool.coding(), coding, state.nodes()).recovered();
+state = state.withPool(pool.withCoding(coding).withInventory(inventory), List.of());
                 isOutdated |= !pool.coding().isActive();
             }
         }
@@ -272,9 +264,7 @@ public final class RecoveryPlan {
 
     /** The points stay for replicas that were not surveyed. */
     private RestartPoints restartPoints(PgConfig group, ReplicaChoice choice) {
-        return old.versions().active() < Timeline.FORMAT_VERSION
-                ? group.restarts()
-                : group.restarts()
+        return  group.restarts()
                         .continuing(choice.replica().epoch(), choice.replica().sequence())
                         .since(epoch);
     }

@@ -18,9 +18,6 @@ import java.util.Map;
  * be older than a split, and so may the replicas of a node that was down.
  */
 public final class StoredSplits {
-    /** The first format version with splits. */
-    private static final int FORMAT_VERSION = 2;
-
     private record Key(DeviceId device, PgId group) {}
 
     private StoredSplits() {}
@@ -50,9 +47,7 @@ public final class StoredSplits {
                 children.add(parent.withId(child));
             }
         }
-        int version = Math.max(state.versions().active(), FORMAT_VERSION);
-        return state.withPool(pool.withStriping(pool.striping().withCount(count)), children)
-                .withVersions(state.versions().withActive(version));
+        return state.withPool(pool.withStriping(pool.striping().withCount(count)), children);
     }
 
     /** The replicas as they will be once their node has split them as far as the state's pools. */

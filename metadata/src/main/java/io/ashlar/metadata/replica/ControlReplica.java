@@ -62,8 +62,7 @@ public final class ControlReplica {
         List<Done> done = apply(index, entry);
         if (state.index() == index) { // otherwise it had only repeated commands
             state =
-                    state.inTerm(
-                            term,
+                    ControlStateMachine.inTerm(state, term,
                             () ->
                                     UUID.nameUUIDFromBytes(ByteBufUtil.getBytes(whole))
                                             .getMostSignificantBits());

@@ -2,7 +2,7 @@ package io.ashlar.metadata.replica;
 
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.wire.Envelope;
-import io.ashlar.metadata.wire.SessionImage;
+import io.ashlar.metadata.model.SessionImage;
 import io.ashlar.metadata.wire.SnapshotCodec;
 import java.util.Collections;
 import java.util.Map;
@@ -88,7 +88,7 @@ final class Sessions {
             throw new IllegalStateException("no session of " + envelope.client());
         }
         session.results.put(envelope.sequence(), outcome);
-        if (session.results.size() > SnapshotCodec.RESULTS_MAX) {
+        if (session.results.size() > SessionImage.RESULTS_MAX) {
             settle(session, session.results.firstKey() + 1);
         }
     }
@@ -101,7 +101,7 @@ final class Sessions {
 
     private Session open(UUID client, long index) {
         sessions.values().removeIf(session -> forgetIfUnusedSince(session, index));
-        if (sessions.size() >= SnapshotCodec.SESSIONS_MAX) {
+        if (sessions.size() >= SessionImage.SESSIONS_MAX) {
             UUID oldest = sessions.firstKey();
             long lastIndex = Long.MAX_VALUE;
             for (Map.Entry<UUID, Session> entry : sessions.entrySet()) {

@@ -112,4 +112,18 @@ public final class StateChange {
     public SortedSet<String> schedules() {
         return SortedMaps.changedKeys(before.schedules(), after.schedules());
     }
+
+    /** Whether volumes, or the hosts, mappings, schedules, jobs or projects around them, differ. */
+    @SuppressWarnings("ReferenceEquality") // an unchanged component is the same instance
+    public static boolean affectsVolumes(ControlState before, ControlState after) {
+        return before.volumes() != after.volumes()
+                || before.hosts() != after.hosts()
+                || before.mappings() != after.mappings()
+                || before.hostGroups() != after.hostGroups()
+                || before.schedules() != after.schedules()
+                || before.imports() != after.imports()
+                || before.jobs().nextId() != after.jobs().nextId()
+                || before.mappingBook() != after.mappingBook()
+                || before.projects() != after.projects();
+    }
 }

@@ -31,6 +31,10 @@ public record Step(
     public interface Machine {
         Result apply(Step step, Command command);
 
+        default Result applyPart(Step step, Command command) {
+            return apply(step.withoutQuotas(), command);
+        }
+
         /** Applies the rules that hold for every command to a result. */
         Result constrain(Step step, Command command, Result result);
     }
@@ -56,28 +60,13 @@ public record Step(
         return new Step(state, index, checksQuotas, policy, machine);
     }
 
-    public boolean isVersion3() {
-        return state.versions().active() >= 3;
+    public boolean isFormat6() {
+        return state.versions().isFormat6();
     }
 
-    public boolean isVersion4() {
-        return state.versions().active() >= 4;
-    }
-
-    public boolean isVersion5() {
-        return state.versions().active() >= 5;
-    }
-
-    public boolean isVersion6() {
-        return state.versions().active() >= 6;
-    }
-
-    /**
-     * Applies a part of this step's command. Format version 2 also checks quotas on the
-     * intermediate state.
-     */
+    /** Applies a part of this step's command. Quotas are checked only on the whole. */
     public Result nested(Command command) {
-        return machine.apply(isVersion3() ? withoutQuotas() : this, command);
+        return machine.applyPart(this, command);
     }
 
     public Result applied(ControlState next, long value) {
@@ -148,16 +137,13 @@ public record Step(
         }
     }
 
-    /**
-     * From format version 3 on it keeps surrogate pairs whole, since an unpaired surrogate cannot
-     * be encoded.
-     */
+    /** Keeps surrogate pairs whole, since an unpaired surrogate cannot be encoded. */
     private String truncated(String message) {
-        int max = isVersion6() ? MESSAGE_MAX_OF_VERSION_6 : MESSAGE_MAX;
+        int max = isFormat6() ? MESSAGE_MAX_OF_VERSION_6 : MESSAGE_MAX;
         if (message.length() <= max) {
             return message;
         }
-        boolean splitsPair = isVersion3() && Character.isHighSurrogate(message.charAt(max - 1));
+        boolean splitsPair = Character.isHighSurrogate(message.charAt(max - 1));
         return message.substring(0, splitsPair ? max - 1 : max);
     }
 }

@@ -116,7 +116,7 @@ public sealed interface SnapshotCommand extends Command {
      *     TakeSnapshots}
      */
     record CreateLabeled(Command creation, SortedMap<String, String> labels)
-            implements SnapshotCommand, Version2 {
+            implements SnapshotCommand {
         public CreateLabeled {
             Check.argument(
                     creation instanceof CreateForEveryHost || creation instanceof TakeSnapshots,
@@ -146,7 +146,7 @@ public sealed interface SnapshotCommand extends Command {
             int lun,
             boolean isForEveryHost,
             SortedMap<String, String> labels)
-            implements SnapshotCommand, Version2, SnapshotCommandCreateCloneBuilder.With {}
+            implements SnapshotCommand, SnapshotCommandCreateCloneBuilder.With {}
 
     /** Sets labels of a snapshot, and removes others. */
     record LabelSnapshot(
@@ -154,23 +154,18 @@ public sealed interface SnapshotCommand extends Command {
             long layer,
             SortedMap<String, String> labels,
             SortedSet<String> removed)
-            implements SnapshotCommand, Version2 {}
+            implements SnapshotCommand {}
 
     /** Like {@link DeleteSnapshot}, even if it has clones; they keep the blocks that they read. */
     record DeferSnapshotDeletion(VolumeId volume, long layer)
-            implements SnapshotCommand, Version2 {}
+            implements SnapshotCommand {}
 
     /** Like {@link RollBack}, but discards the present contents. */
     record Revert(VolumeId volume, long expectedAccessEpoch, long layer)
-            implements SnapshotCommand, Version2 {}
+            implements SnapshotCommand {}
 
     /** Makes a schedule of snapshots, or changes the one of that name. */
-    record SetSchedule(SnapshotSchedule schedule) implements SnapshotCommand {
-        @Override
-        public int formatVersion() {
-            return schedule.lockSeconds() == 0 ? FormatVersion.BASELINE : 3;
-        }
-    }
+    record SetSchedule(SnapshotSchedule schedule) implements SnapshotCommand {}
 
     /**
      * Like {@link SetSchedule}, but keeps the schedule's other volumes, so that concurrent requests
@@ -228,5 +223,5 @@ public sealed interface SnapshotCommand extends Command {
      * @param owner of the view, if that has to be created
      */
     record MapSnapshot(HostCommand.MapWithMode mapping, long layer, ProcessId owner)
-            implements SnapshotCommand, Version2 {}
+            implements SnapshotCommand {}
 }

@@ -351,12 +351,12 @@ public record ControlState(
     }
 
     /**
-     * Records the Raft term of the last command, from format version 4 on.
+     * Records the Raft term of the last command.
      *
      * @param hash of that command's log entry
      */
     public ControlState inTerm(long term, LongSupplier hash) {
-        return versions.active() < Timeline.FORMAT_VERSION || history.isIn(term)
+        return history.isIn(term)
                 ? this
                 : withHistory(history.beginning(term, index, hash.getAsLong()));
     }

@@ -29,7 +29,7 @@ public final class MirrorQueries {
     /** The same for snapshot schedules, without those that keep the points of a copy. */
     public static SortedSet<VolumeId> scheduled(ControlState state, Mirror mirror) {
         SortedSet<VolumeId> covered = new TreeSet<>(mirror.volumes().keySet());
-        boolean keepsPoints = state.versions().active() >= 4 && mirror.role() != Mirror.Role.SOURCE;
+        boolean keepsPoints =  mirror.role() != Mirror.Role.SOURCE;
         covered.removeIf(id ->
                 state.schedules().values().stream()
                         .filter(schedule -> !keepsPoints || schedule.lockSeconds() == 0)
@@ -40,13 +40,6 @@ public final class MirrorQueries {
     public static MirrorAttributes attributes(ControlState state, VolumeRecord volume) {
         return new MirrorAttributes(
                 volume.name(), volume.traits().labels(), state.qos().of(volume.id()));
-    }
-
-    /**
-     * Whether the cluster's format version has {@link MirrorExtras}, and the rules that use them.
-     */
-    public static boolean hasExtras(ControlState state) {
-        return state.versions().active() >= 3;
     }
 
     /** The former copies that no operator has deleted, renamed or mapped yet. */

@@ -36,20 +36,18 @@ public record ProjectUsage(ProjectAmounts live, ProjectAmounts trashed, ProjectA
     }
 
     /**
-     * Without the hosts. From format version 3 on, a volume counts with at least the size of its
+     * Without the hosts. A volume counts with at least the size of its
      * largest snapshot.
      */
     public static ProjectUsage ofVolumes(ControlState state, String project) {
         VolumeTable volumes = state.volumeTable().ofProject(project);
-        ToLongFunction<Sum> sinceVersion3 =
-                sum -> state.versions().active() >= 3 ? volumes.total(sum) : 0;
-        long ancestors = sinceVersion3.applyAsLong(Sum.ANCESTORS);
-        long ancestorBlocks = sinceVersion3.applyAsLong(Sum.ANCESTOR_BLOCKS);
+        long ancestors = volumes.total(Sum.ANCESTORS);
+        long ancestorBlocks = volumes.total(Sum.ANCESTOR_BLOCKS);
         long liveBlocks =
-                volumes.total(Sum.LIVE_BLOCKS) + sinceVersion3.applyAsLong(Sum.LIVE_SHRUNK_BLOCKS);
+                volumes.total(Sum.LIVE_BLOCKS) + volumes.total(Sum.LIVE_SHRUNK_BLOCKS);
         long trashedBlocks =
                 volumes.total(Sum.TRASHED_BLOCKS)
-                        + sinceVersion3.applyAsLong(Sum.TRASHED_SHRUNK_BLOCKS);
+                        + volumes.total(Sum.TRASHED_SHRUNK_BLOCKS);
         return new ProjectUsage(
                 new ProjectAmounts(
                         bytes(liveBlocks),
@@ -69,7 +67,7 @@ public record ProjectUsage(ProjectAmounts live, ProjectAmounts trashed, ProjectA
     }
 
     /** Saturates like {@link ProjectAmounts#plus}. */
-    private static long bytes(long blocks) {
+    public static long bytes(long blocks) {
         return blocks > Long.MAX_VALUE / Sizes.BLOCK_BYTES
                 ? Long.MAX_VALUE
                 : blocks * Sizes.BLOCK_BYTES;

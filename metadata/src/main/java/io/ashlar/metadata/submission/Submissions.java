@@ -1,5 +1,10 @@
 package io.ashlar.metadata.submission;
 
+import io.ashlar.metadata.cluster.Versions;
+import io.ashlar.metadata.model.NewerFormatException;
+import io.ashlar.metadata.model.SessionImage;
+import io.ashlar.metadata.state.ControlState;
+import java.util.function.Supplier;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.engine.ConsensusEngine;
 import io.ashlar.metadata.model.Command;
@@ -50,7 +55,7 @@ public final class Submissions implements AutoCloseable {
 
     private final UUID client;
     private final ConsensusEngine engine;
-    private final LongSupplier viewIndex;
+    private final Supplier<ControlState> view;
     private final Timer timer;
     private final long giveUpMillis;
     private final Object lock = new Object();
@@ -69,48 +74,52 @@ public final class Submissions implements AutoCloseable {
 
     private static final class Pending {
         private final Command command;
+
+/** With which it is known to encode. */
+private final Versions versions;
+
         private final Consumer<Outcome> done;
         private long sequence;
         private long viewIndex;
         private boolean isDone;
 
-        Pending(Command command, Consumer<Outcome> done) {
-            this.command = command;
+        Pending(Command command, Versions versions, Consumer<Outcome> done) { this.command = command; this.versions = versions;
             this.done = done;
         }
     }
 
     /**
-     * @param client this process's random client id @param viewIndex the index that this node has
-     *     applied @param timer for retries and timeouts
+     * @param client this process's random client id
+     * @param view the state that this node has applied
+     * @param timer for retries and timeouts
      */
     public Submissions(
             UUID client,
             ConsensusEngine engine,
-            LongSupplier viewIndex,
+            Supplier<ControlState> view,
             Timer timer,
             Duration giveUp) {
         this.client = client;
         this.engine = engine;
-        this.viewIndex = viewIndex;
+        this.view = view;
         this.timer = timer;
         this.giveUpMillis = giveUp.toMillis();
     }
 
     public void submit(Command command, Executor executor, Consumer<Outcome> done) {
         Pending pending =
-                new Pending(command, outcome -> executor.execute(() -> done.accept(outcome)));
+                new Pending(command, view.get().versions(), outcome -> executor.execute(() -> done.accept(outcome)));
         String refusal = null;
         try {
             // An undecodable command would block all others in its entry.
             EntryCodec.read(
                     Unpooled.wrappedBuffer(
-                            encode(List.of(new Envelope(client, 1, 1, 0, command)))));
-        } catch (IllegalArgumentException | WireFormatException e) {
+                            encode(pending.versions, List.of(new Envelope(client, 1, 1, 0, command)))));
+        } catch (IllegalArgumentException | WireFormatException | NewerFormatException e) {
             pending.done.accept(
                     new Outcome.Rejected(
-                            viewIndex.getAsLong(),
-                            Outcome.Reason.INVALID,
+                            view.get().index(),
+                            e instanceof NewerFormatException ? Outcome.Reason.VERSION : Outcome.Reason.INVALID,
                             String.valueOf(e.getMessage())));
             return;
         }
@@ -203,10 +212,10 @@ public final class Submissions implements AutoCloseable {
     /** A client has no more sequences open than the state machine remembers results. */
     private void takeSequences() {
         while (!waiting.isEmpty()
-                && (open.isEmpty() || nextSequence - open.firstKey() < SnapshotCodec.RESULTS_MAX)) {
+                && (open.isEmpty() || nextSequence - open.firstKey() < SessionImage.RESULTS_MAX)) {
             Pending pending = waiting.remove();
             pending.sequence = nextSequence++;
-            pending.viewIndex = viewIndex.getAsLong();
+            pending.viewIndex = view.get().index();
             open.put(pending.sequence, pending);
             toPropose.add(pending);
         }
@@ -228,9 +237,9 @@ public final class Submissions implements AutoCloseable {
                                 settledBelow,
                                 pending.viewIndex,
                                 pending.command);
-                bytes += EntryCodec.bytesOf(envelope);
-                if (bytes > EntryCodec.ENTRY_BYTES_MAX / 2 && !envelopes.isEmpty()) {
-                    // It is only known to fit in an entry that has no other command.
+                bytes += EntryCodec.bytesOf(pending.versions, envelope);
+ if (!batch.isEmpty() && (bytes > EntryCodec.ENTRY_BYTES_MAX / 2 || pending.versions.active() != batch.getFirst().versions.active())) {
+ // It is only known to fit in an entry of its format that has no other command.
                     toPropose.addFirst(pending);
                     break;
                 }
@@ -238,7 +247,7 @@ public final class Submissions implements AutoCloseable {
                 batch.add(pending);
             }
         }
-        return envelopes.isEmpty() ? null : encode(envelopes);
+        return envelopes.isEmpty() ? null : encode(batch.getFirst().versions, envelopes);
     }
 
     private void onProposed(List<Pending> batch, @Nullable Throwable error) {
@@ -293,9 +302,9 @@ public final class Submissions implements AutoCloseable {
         return true;
     }
 
-    private static byte[] encode(List<Envelope> envelopes) {
+    private static byte[] encode(Versions versions, List<Envelope> envelopes) {
         ByteBuf out = Unpooled.buffer(256);
-        EntryCodec.write(out, envelopes);
+        EntryCodec.write(out, versions, envelopes);
         byte[] bytes = new byte[out.readableBytes()];
         out.readBytes(bytes);
         return bytes;

@@ -72,10 +72,6 @@ public sealed interface VolumeCommand extends Command {
             return withKey(Optional.of(with));
         }
 
-        @Override
-        public int formatVersion() {
-            return labels.isEmpty() ? FormatVersion.BASELINE : 2;
-        }
     }
 
     /**
@@ -137,7 +133,7 @@ public sealed interface VolumeCommand extends Command {
      * @param millis since 1970, for display
      */
     record DeferVolumeDeletion(VolumeId volume, long expectedAccessEpoch, long millis)
-            implements VolumeCommand, Version2 {}
+            implements VolumeCommand {}
 
     /**
      * Joins the adjacent spans of a volume in all that read them.
@@ -146,7 +142,7 @@ public sealed interface VolumeCommand extends Command {
      * @param vacancies see {@link io.ashlar.metadata.cluster.SpanJoins}
      */
     record JoinSpans(VolumeId volume, int pool, int groups, List<LayerSpan> vacancies)
-            implements VolumeCommand, Version2 {}
+            implements VolumeCommand {}
 
     /** Sets labels of a volume, and removes others. */
     record LabelVolume(VolumeId volume, SortedMap<String, String> labels, SortedSet<String> removed)
@@ -235,7 +231,7 @@ public sealed interface VolumeCommand extends Command {
      * none.
      */
     record PrioritizeVolume(VolumeId volume, VolumePriority priority)
-            implements VolumeCommand, Version3 {}
+            implements VolumeCommand {}
 
     /** Makes a registered process the owner, at {@code accessEpoch + 1}. */
     record TakeOwnership(VolumeId volume, long expectedAccessEpoch, ProcessId owner)
@@ -261,5 +257,5 @@ public sealed interface VolumeCommand extends Command {
      * behind a barrier, at the access epoch at which the owner holds.
      */
     record OpenLayer(VolumeId volume, long expectedAccessEpoch)
-            implements VolumeCommand, Version3 {}
+            implements VolumeCommand {}
 }

@@ -2,7 +2,6 @@ package io.ashlar.metadata.wire;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.data.Wire;
-import io.ashlar.metadata.wire.legacy.Fields;
 import io.netty.buffer.ByteBuf;
 import java.util.UUID;
 
@@ -34,7 +33,7 @@ public final class IdentityCodec {
                 out,
                 body -> {
                     Wire.writeUuid(body, identity.clusterId());
-                    Fields.writeNode(body, identity.node());
+                    body.writeShort(identity.node().value());
                     Wire.writeUuid(body, identity.bootId());
                     body.writeBoolean(identity.isInUse());
                 });
@@ -50,7 +49,7 @@ public final class IdentityCodec {
                 body ->
                         new Identity(
                                 Wire.readUuid(body),
-                                Fields.readNode(body),
+                                new NodeId(Wire.readShort(body)),
                                 Wire.readUuid(body),
                                 Wire.readBoolean(body)));
     }

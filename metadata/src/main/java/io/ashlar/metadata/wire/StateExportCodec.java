@@ -1,5 +1,9 @@
 package io.ashlar.metadata.wire;
 
+import io.ashlar.common.PgId;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.legacy.formats.Format5;
+import io.ashlar.metadata.model.SessionImage;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
@@ -7,7 +11,6 @@ import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
-import io.ashlar.metadata.wire.legacy.Fields;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -76,8 +79,8 @@ public final class StateExportCodec {
                 hasSplits ? 2 : 1,
                 body -> {
                     Wire.writeUuid(body, survey.cluster());
-                    Fields.writeNodeRecord(body, survey.node());
-                    Fields.writeText(body, survey.key());
+                    Format5.writeNode(body, survey.node());
+                    Wire.writeString(body, survey.key());
                     for (Optional<StateExport> export : List.of(survey.log(), survey.export())) {
                         body.writeBoolean(export.isPresent());
                         export.ifPresent(present -> write(body, present));
@@ -91,7 +94,7 @@ public final class StateExportCodec {
     }
 
     private static void write(ByteBuf out, Survey.Replica replica) {
-        Fields.writePg(out, replica.group());
+        out.writeInt(replica.group().pool()).writeInt(replica.group().index());
         Wire.writeUuid(out, replica.device().value());
         out.writeLong(replica.epoch()).writeLong(replica.sequence()).writeLong(replica.committed());
         out.writeBoolean(replica.isLearning()).writeInt(replica.layers().size());
@@ -111,8 +114,8 @@ public final class StateExportCodec {
                 (body, version) ->
                         new Survey(
                                 Wire.readUuid(body),
-                                Fields.readNodeRecord(body),
-                                Fields.readText(body),
+                                Format5.readNode(body),
+                                Wire.readString(body, BODY_BYTES_MAX),
                                 readOptional(body),
                                 readOptional(body),
                                 Wire.readBoolean(body),
@@ -128,7 +131,7 @@ public final class StateExportCodec {
         for (int i = Wire.readCount(in, Integer.MAX_VALUE, REPLICA_BYTES_MIN); i > 0; i--) {
             replicas.add(
                     new Survey.Replica(
-                            Fields.readPg(in),
+                            new PgId(Wire.readInt(in), Wire.readInt(in)),
                             new DeviceId(Wire.readUuid(in)),
                             Wire.readLong(in),
                             Wire.readLong(in),
@@ -154,7 +157,7 @@ public final class StateExportCodec {
         List<Survey.Layer> layers = new ArrayList<>();
         for (int i = Wire.readCount(in, Integer.MAX_VALUE, LAYER_BYTES); i > 0; i--) {
             layers.add(
-                    new Survey.Layer(Fields.readVolume(in), Wire.readLong(in), Wire.readLong(in)));
+                    new Survey.Layer(new VolumeId(Wire.readLong(in)), Wire.readLong(in), Wire.readLong(in)));
         }
         return layers;
     }

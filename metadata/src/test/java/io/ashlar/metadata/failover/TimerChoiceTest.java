@@ -60,13 +60,4 @@ final class TimerChoiceTest {
         assertThat(after(FailoverTimers.STANDARD.graceNanos())).isEqualTo(FailoverTimers.STANDARD);
         assertThat(after(1)).isEqualTo(FailoverTimers.FAST);
     }
-
-    @Test
-    void anOlderFormatVersionKeepsTheStandardTimers() {
-        // Protects a rolling upgrade: older nodes cannot decode the short lease's messages.
-        view = ofVersion(3);
-        after(0);
-        now += 2 * WAIT;
-        assertThat(choice.update(view).isReady()).isFalse();
-    }
 }

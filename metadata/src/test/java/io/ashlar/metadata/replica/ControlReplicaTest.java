@@ -1,5 +1,7 @@
 package io.ashlar.metadata.replica;
 
+import io.ashlar.metadata.cluster.Versions;
+import io.ashlar.metadata.model.SessionImage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -69,11 +71,11 @@ class ControlReplicaTest {
 
     @Test
     void resultsOfOneClientAreBounded() {
-        for (int i = 1; i <= 2 * SnapshotCodec.RESULTS_MAX; i++) {
+        for (int i = 1; i <= 2 * SessionImage.RESULTS_MAX; i++) {
             apply(replica, i, host(CLIENT, i, 1, 0, "a"));
         }
-        assertThat(replica.outcomeOf(CLIENT, SnapshotCodec.RESULTS_MAX)).isNull();
-        assertThat(replica.outcomeOf(CLIENT, SnapshotCodec.RESULTS_MAX + 1)).isNotNull();
+        assertThat(replica.outcomeOf(CLIENT, SessionImage.RESULTS_MAX)).isNull();
+        assertThat(replica.outcomeOf(CLIENT, SessionImage.RESULTS_MAX + 1)).isNotNull();
         assertThat(apply(replica, 10_000, host(CLIENT, 7, 1, 0, "late")))
                 .isInstanceOf(Outcome.Unknown.class);
         assertThat(replica.state().hosts()).containsOnlyKeys("a");
@@ -84,7 +86,7 @@ class ControlReplicaTest {
         Envelope first = host(CLIENT, 1, 1, 4, "a");
         apply(replica, 5, first);
         apply(replica, 6, new Envelope(new UUID(8, 8), 1, 1, 5, new HostCommand.DeleteHost("a")));
-        for (int i = 0; i < SnapshotCodec.SESSIONS_MAX; i++) {
+        for (int i = 0; i < SessionImage.SESSIONS_MAX; i++) {
             apply(replica, 7 + i, host(new UUID(3, i), 1, 1, 6 + i, "x"));
         }
         assertThat(replica.outcomeOf(CLIENT, 1)).isNull();
@@ -157,7 +159,7 @@ class ControlReplicaTest {
 
     private static ByteBuf entry(Envelope... envelopes) {
         ByteBuf out = Unpooled.buffer();
-        EntryCodec.write(out, List.of(envelopes));
+        EntryCodec.write(out, Versions.INITIAL.withActive(5), List.of(envelopes));
         return out;
     }
 }

@@ -1,5 +1,9 @@
 package io.ashlar.metadata.submission;
 
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Versions;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.model.SessionImage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
@@ -38,9 +42,38 @@ class SubmissionsTest {
     private final ControlReplica replica = new ControlReplica();
     private final Submissions submissions =
             new Submissions(
-                    CLIENT, engine, () -> replica.state().index(), timer, Duration.ofSeconds(10));
+                    CLIENT, engine, this::view, timer, Duration.ofSeconds(10));
     private final List<String> told = new ArrayList<>();
     private long index;
+    private int format = 6;
+
+    private ControlState view() {
+        return replica.state().withVersions(Versions.INITIAL.withActive(format));
+    }
+
+    @Test
+    void aNestedCommandOfVersion6IsNotProposedBeforeTheFinalize() {
+        format = 5;
+        Command batch = new ClusterCommand.Batch(List.of(new HostCommand.CreateHost("h")));
+        List<Outcome> outcomes = new ArrayList<>();
+        submissions.submit(new ProjectCommand.InProject("acme", batch), Runnable::run, outcomes::add);
+        assertThat(engine.proposals).isEmpty();
+        assertThat(outcomes).singleElement().isInstanceOfSatisfying(Outcome.Rejected.class,
+                rejected -> assertThat(rejected.reason()).isEqualTo(Outcome.Reason.VERSION));
+    }
+
+    @Test
+    void commandsFromBeforeAndAfterTheFinalizeAreAllApplied() {
+        for (int i = 0; i < 20; i++) {
+            format = i < 10 ? 5 : 6;
+            submit("h" + i);
+        }
+        while (!engine.proposals.isEmpty()) {
+            commit(engine.proposals.remove());
+            timer.run();
+        }
+        assertThat(replica.state().hosts()).hasSize(20);
+    }
 
     @Test
     void commandsThatArriveWhileEntriesAreUnderWayShareOne() {
@@ -97,6 +130,7 @@ class SubmissionsTest {
     /** Protects the others: what no node can read is refused here, and holds nobody up. */
     @Test
     void whatCouldNotBeReadIsNotProposed() {
+ format = 5;
         TreeMap<String, String> labels = new TreeMap<>();
         for (int i = 0; i < 1000; i++) {
             labels.put("label" + i, "x");
@@ -140,7 +174,7 @@ class SubmissionsTest {
 
     @Test
     void noMoreSequencesAreOpenThanResultsAreRemembered() {
-        for (int i = 0; i < SnapshotCodec.RESULTS_MAX + 10; i++) {
+        for (int i = 0; i < SessionImage.RESULTS_MAX + 10; i++) {
             submit("h" + i);
         }
         Proposal first = engine.proposals.remove();
@@ -153,15 +187,15 @@ class SubmissionsTest {
             proposal.done.complete(null);
             timer.run();
         }
-        assertThat(highest).isEqualTo(SnapshotCodec.RESULTS_MAX);
+        assertThat(highest).isEqualTo(SessionImage.RESULTS_MAX);
         commit(first);
         timer.run();
-        assertThat(envelope(engine.last()).sequence()).isEqualTo(SnapshotCodec.RESULTS_MAX + 1L);
+        assertThat(envelope(engine.last()).sequence()).isEqualTo(SessionImage.RESULTS_MAX + 1L);
     }
 
     @Test
     void whatCannotBeWrittenIsRejectedAndWhatWaitsAtTheEndIsUnknown() {
-        submit("x".repeat(3000));
+        submit("x".repeat(EntryCodec.ENTRY_BYTES_MAX));
         assertThat(told.getFirst()).startsWith("Rejected");
         submit("a");
         submissions.close();

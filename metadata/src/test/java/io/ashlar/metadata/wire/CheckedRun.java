@@ -1,5 +1,7 @@
 package io.ashlar.metadata.wire;
 
+import io.ashlar.metadata.cluster.Versions;
+import io.ashlar.metadata.model.SessionImage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
@@ -40,7 +42,7 @@ final class CheckedRun {
         ControlState decoded = roundTrip(new Outcome.Applied(1, 0));
         for (int i = 0; i < count; i++) {
             ControlState before = tenants.state();
-            Command command = throughLog(commands.next(before));
+            Command command = throughLog(before, commands.next(before));
             try {
                 Outcome outcome = tenants.cluster.apply(command);
                 // A node that has just loaded a snapshot builds its indexes anew.
@@ -59,9 +61,10 @@ final class CheckedRun {
         }
     }
 
-    private static Command throughLog(Command command) {
+    private static Command throughLog(ControlState state, Command command) {
         ByteBuf entry = Unpooled.buffer();
-        EntryCodec.write(entry, List.of(new Envelope(CLIENT, 1, 1, 0, command)));
+        Versions versions = state.versions();
+ EntryCodec.write(entry, versions.isTooOldToServe() ? versions.withActive(5) : versions, List.of(new Envelope(CLIENT, 1, 1, 0, command)));
         Command decoded = EntryCodec.read(entry).getFirst().command();
         assertThat(decoded).isEqualTo(command);
         return decoded;

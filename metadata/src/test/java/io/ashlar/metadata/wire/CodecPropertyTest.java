@@ -1,5 +1,9 @@
 package io.ashlar.metadata.wire;
 
+import io.ashlar.metadata.cluster.Versions;
+import io.ashlar.metadata.state.ControlState;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,7 +21,15 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** What is on disk: it comes back as it was, and damage is told from novelty. */
+@ParameterizedClass
+@ValueSource(ints = {5, 6})
 class CodecPropertyTest {
+    private final Versions versions;
+
+    CodecPropertyTest(int format) {
+ versions = Versions.INITIAL.withActive(format);
+ }
+
     @Test
     void entriesComeBackAsTheyWere() {
         for (long seed = 0; seed < 2000; seed++) {
@@ -89,13 +101,12 @@ class CodecPropertyTest {
     @Test
     void anythingNewerIsRefusedByNameWithTheRemedy() {
         ByteBuf newerVersion = entry(envelopes(1));
-        newerVersion.setShort(4, 2);
+        newerVersion.setShort(4, 3);
         seal(newerVersion);
         assertThatThrownBy(() -> EntryCodec.read(newerVersion))
-                .hasMessageContaining("metadata command of version 2")
+                .hasMessageContaining("metadata command of version 3")
                 .hasMessageContaining("upgrade this node");
-        ByteBuf newerCommand =
-                entry(List.of(new Envelope(new UUID(1, 1), 1, 1, 0, Samples.oneOfEach().get(0))));
+        ByteBuf newerCommand = entry(Versions.INITIAL, List.of(new Envelope(new UUID(1, 1), 1, 1, 0, Samples.oneOfEach().get(0))));
         newerCommand.setByte(16 + 4 + 40, 127);
         seal(newerCommand);
         assertThatThrownBy(() -> EntryCodec.read(newerCommand))
@@ -105,7 +116,7 @@ class CodecPropertyTest {
 
     @Test
     void textsAndBatchesTooLongAreRefusedWhenWritten() {
-        Command tooLong = new HostCommand.CreateHost("x".repeat(2000));
+        Command tooLong = new HostCommand.CreateHost("x".repeat(versions.isFormat6() ? EntryCodec.ENTRY_BYTES_MAX : 2000));
         assertThatThrownBy(() -> entry(List.of(new Envelope(new UUID(1, 1), 1, 1, 0, tooLong))))
                 .isInstanceOf(IllegalArgumentException.class);
         Envelope one = new Envelope(new UUID(1, 1), 1, 1, 0, new HostCommand.CreateHost("h"));
@@ -127,9 +138,9 @@ class CodecPropertyTest {
         frame.setInt(12, Crc32c.of(covered, 0, covered.length));
     }
 
-    private static ByteBuf entry(List<Envelope> envelopes) {
-        ByteBuf out = Unpooled.buffer();
-        EntryCodec.write(out, envelopes);
+    private ByteBuf entry(List<Envelope> envelopes) { return entry(versions, envelopes); }
+
+ private static ByteBuf entry(Versions versions, List<Envelope> envelopes) { ByteBuf out = Unpooled.buffer(); EntryCodec.write(out, versions, envelopes);
         return out;
     }
 
@@ -156,7 +167,9 @@ class CodecPropertyTest {
         return envelopes;
     }
 
-    private static Snapshot snapshot(long seed, int commands) {
-        return SnapshotHistory.random(new Samples(seed), seed, commands);
+    private Snapshot snapshot(long seed, int commands) {
+ Snapshot random = SnapshotHistory.random(new Samples(seed), seed, commands);
+ ControlState state = random.state();
+ return new Snapshot(versions.isFormat6() ? state.withVersions(state.versions().withActive(6)) : state, random.sessions());
     }
 }

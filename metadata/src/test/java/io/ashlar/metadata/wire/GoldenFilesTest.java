@@ -1,5 +1,6 @@
 package io.ashlar.metadata.wire;
 
+import io.ashlar.metadata.cluster.Versions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.DeviceId;
@@ -135,7 +136,7 @@ class GoldenFilesTest {
     }
 
     static IntStream writtenVersions() {
-        return FormatVersion.KNOWN.stream().mapToInt(FormatVersion::state);
+        return IntStream.of(FormatVersion.PREVIOUS.state(), FormatVersion.NEWEST.state());
     }
 
     @ParameterizedTest
@@ -184,15 +185,13 @@ class GoldenFilesTest {
                         List.of(replica));
         ByteBuf out = Unpooled.buffer();
         StateExportCodec.write(out, survey);
-        if (Boolean.getBoolean("golden.update") && !Files.exists(GOLDEN.resolve("survey-v1.hex"))) {
-            golden("survey-v1", out, StateExportCodec::readSurvey, survey);
-        }
         assertThat(StateExportCodec.readSurvey(out)).isEqualTo(survey);
         assertThat(StateExportCodec.readSurvey(file("survey-v1"))).isEqualTo(survey);
 
         Survey afterSplit = survey.withReplicas(List.of(replica.as(replica.group(), 128)));
         StateExportCodec.write(out, afterSplit);
-        golden("survey-v2", out, StateExportCodec::readSurvey, afterSplit);
+        assertThat(StateExportCodec.readSurvey(out)).isEqualTo(afterSplit);
+ assertThat(StateExportCodec.readSurvey(file("survey-v2"))).isEqualTo(afterSplit);
     }
 
     @Test
@@ -213,7 +212,7 @@ class GoldenFilesTest {
 
     private static void entry(String name, List<Envelope> envelopes) throws IOException {
         ByteBuf out = Unpooled.buffer();
-        EntryCodec.write(out, envelopes);
+        EntryCodec.write(out, Versions.INITIAL.withActive(5), envelopes);
         golden(name, out, EntryCodec::read, envelopes);
     }
 

@@ -126,7 +126,7 @@ public final class MirrorSamples {
                                 extras)));
     }
 
-    static Stream<Command.Version2> commands() {
+    static Stream<Command> commands() {
         var keys = new TreeMap<>(Map.of(new VolumeId(1), POINT));
         var numbers = new TreeMap<>(Map.of(new VolumeId(1), 4096L));
         Stream<MirrorChange> changes =

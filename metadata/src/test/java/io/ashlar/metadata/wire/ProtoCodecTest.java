@@ -1,5 +1,12 @@
 package io.ashlar.metadata.wire;
 
+import io.ashlar.metadata.legacy.formats.Format5;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.model.NewerFormatException;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.wire.schema.ProtoCodec;
+import io.ashlar.metadata.wire.schema.ProtoFields;
+import java.util.function.Function;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -70,10 +77,10 @@ import org.junit.jupiter.api.Test;
 class ProtoCodecTest {
     private static final ViewReport.SessionId SESSION =
             new ViewReport.SessionId(new ViewerId("iqn.a", "800000000001"), "800000000001");
-    private static final Path GOLDEN = Path.of("src/test/resources/golden/commands-proto.txt");
+    private static final Path GOLDEN = Path.of("src/test/resources/golden");
 
     /** At least one of each kind, with no field at its default. */
-    private static final List<Command.Version2> OWN_SAMPLES =
+    private static final List<Command> OWN_SAMPLES =
             List.of(
                     new AccessCommand.IssueToken(
                             new ApiToken("ci", Role.OPERATOR, "c".repeat(64), 1000, 2000, "alice"),
@@ -173,7 +180,7 @@ class ProtoCodecTest {
                     new ClusterCommand.SetReplicas(1, 4, 3),
                     new ClusterCommand.RaiseInSyncMin(1));
 
-    private static final List<Command.Version2> CODING_SAMPLES =
+    private static final List<Command> CODING_SAMPLES =
             List.of(
                     new ClusterCommand.SetCoding(1, Optional.of(new ErasureCode(4, 2)), 60),
                     new ClusterCommand.SetCoding(1, Optional.empty(), 60),
@@ -189,7 +196,7 @@ class ProtoCodecTest {
             new PoolLayout(
                     List.of("b", "a"), Optional.of(DeviceClass.SSD), Optional.of(DeviceClass.HDD));
 
-    private static final List<Command.Version2> LAYOUT_SAMPLES =
+    private static final List<Command> LAYOUT_SAMPLES =
             List.of(
                     ofRelease(Fixture.witness(4, "c")),
                     ofRelease(Fixture.server(5, "a", DeviceClass.NVME, DeviceClass.HDD)),
@@ -335,51 +342,83 @@ class ProtoCodecTest {
                     .toList();
 
     /** The golden bytes must not change with the build that runs the test. */
-    private static Command.Version2 ofRelease(ClusterCommand.DescribeNode command) {
+    private static Command ofRelease(ClusterCommand.DescribeNode command) {
         return new ClusterCommand.DescribeNode(
                 new ClusterCommand.Announce(
                         command.announce().registration(), new Build("0.5.0", 1, 3)),
                 command.traits());
     }
 
+    private static final List<Command> ALL_SAMPLES =
+            Stream.of(
+                            Samples.oneOfEach(),
+                            SAMPLES,
+                            List.of(new ClusterCommand.Batch(List.of(new ClusterCommand.SetVoters(5), new ClusterCommand.NameCluster("north")))
+ , new HostCommand.CreateHost("h"), new SnapshotCommand.CreateForEveryHost(new SnapshotCommand.CloneVolume("copy", new VolumeId(1), 2, Fixture.process(2, 20), -1)), new VolumeCommand.MoveOwnership(new VolumeId(1), 2, Fixture.process(2, 20))))
+                    .<Command>flatMap(List::stream)
+                    .toList();
+
+    private static final List<Command> SAMPLES_OF_VERSION_5 =
+            SAMPLES.stream().filter(each -> !(each instanceof Command.Version6)).toList();
+
+    private static ByteBuf inVersion5(Command command) {
+        ByteBuf out = Unpooled.buffer();
+        Format5.writeCommand(out, 5, command);
+        return out;
+    }
+
     private static ByteBuf encoded(Command command) {
         ByteBuf out = Unpooled.buffer();
-        CommandFormat.write(out, command);
+        ProtoCodec.write(out, command);
         return out;
     }
 
     @Test
     void commandsAreWrittenAsTheyWereAndReadBack() throws IOException {
-        List<String> lines = SAMPLES.stream().map(c -> ByteBufUtil.hexDump(encoded(c))).toList();
+        checkGolden("commands.txt", ALL_SAMPLES, ProtoCodecTest::encoded, ProtoCodec::readCommand);
+    }
+
+    @Test
+    void commandsOfVersion5AreWrittenAsTheyWereAndReadBack() throws IOException {
+        checkGolden("commands-proto.txt", SAMPLES_OF_VERSION_5, ProtoCodecTest::inVersion5, Format5::readCommand);
+    }
+
+    private static void checkGolden(String name, List<Command> samples, Function<Command, ByteBuf> writer, Function<ByteBuf, Command> reader)
+            throws IOException {
+        List<String> lines = samples.stream().map(writer).map(ByteBufUtil::hexDump).toList();
         if (Boolean.getBoolean("golden.update")) {
-            Files.write(GOLDEN, lines);
+            Files.write(GOLDEN.resolve(name), lines);
         }
-        assertThat(lines).isEqualTo(Files.readAllLines(GOLDEN));
-        for (Command command : SAMPLES) {
-            assertThat(CommandFormat.read(encoded(command))).isEqualTo(command);
-        }
+        assertThat(lines).isEqualTo(Files.readAllLines(GOLDEN.resolve(name)));
+        assertThat(samples.stream().map(writer).map(reader)).isEqualTo(samples);
     }
 
     @Test
     void everyKindOfCommandHasASample() {
-        assertThat(SAMPLES)
-                .flatMap(sample -> CommandFormat.toMessage(sample).getAllFields().keySet())
-                .containsAll(Proto.Command.getDescriptor().getFields());
+        assertThat(ALL_SAMPLES)
+                .flatMap(sample -> ProtoFields.read(encoded(sample), Proto.Command.parser()).getAllFields().keySet())
+                .containsAll(Proto.Command.getDescriptor().getFields().stream()
+                        .filter(field -> field.getNumber() != Proto.Command.SET_LOCKING_SCHEDULE_FIELD_NUMBER)
+                        .toList());
+    }
+
+    /** Otherwise an upgrade would change the state without a command. */
+    @Test
+    void theStateOfEachReleasedSnapshotIsTheSameInVersion6() {
+        for (int version = SnapshotHistory.OLDEST; version <= SnapshotHistory.NEWEST; version++) {
+            ControlState state = SnapshotHistory.ofVersion(version).state();
+            ByteBuf out = Unpooled.buffer();
+            ProtoCodec.write(out, state);
+            assertThat(ProtoCodec.readState(out)).isEqualTo(state);
+        }
     }
 
     @Test
-    void everyFieldOfTheStateIsInTheGoldenSnapshot() {
-        var state = SnapshotHistory.ofVersion(SnapshotHistory.NEWEST).state();
-        assertThat(ProtoMapper.writeState(StateSection.of(state)).getAllFields().keySet())
-                .containsAll(Proto.State.getDescriptor().getFields());
-    }
-
-    @Test
-    void aBackupHasTheProtobufSection() {
-        var backup = new StateExport(SnapshotHistory.ofVersion(26).state(), 1000, 7);
+    void aStateExportHasTheWholeState() {
+        var export = new StateExport(SnapshotHistory.ofVersion(SnapshotHistory.NEWEST).state(), 1000, 7);
         ByteBuf out = Unpooled.buffer();
-        StateExportCodec.write(out, backup);
-        assertThat(StateExportCodec.readExport(out)).isEqualTo(backup);
+        StateExportCodec.write(out, export);
+        assertThat(StateExportCodec.readExport(out)).isEqualTo(export);
     }
 
     @Test
@@ -390,37 +429,64 @@ class ProtoCodecTest {
         }
     }
 
+    /** A node of the previous release would halt at it. */
+    @Test
+    void aCommandOfVersion6IsNotEncodedWithinAnOlderOne() {
+        Command newer = AMENDMENT_SAMPLES.getFirst();
+        for (Command outer : List.of(
+                newer,
+                new ProjectCommand.InProject("acme", newer),
+                new LockCommand.DelayChange(new HostCommand.KeepMappings(newer), 1))) {
+            assertThatThrownBy(() -> inVersion5(outer))
+                    .isInstanceOf(NewerFormatException.class)
+                    .hasMessageContaining("ashlar upgrade finalize");
+        }
+    }
+
     @Test
     void anUnknownFieldIsRefusedAtAnyDepth() {
         var field = UnknownFieldSet.Field.newBuilder().addVarint(1).build();
         var unknown = UnknownFieldSet.newBuilder().addField(999, field).build();
-        var nested = Proto.TokenCreator.newBuilder().setUnknownFields(unknown);
+        var nested = Proto.Node.newBuilder().setUnknownFields(unknown);
         for (var message :
                 List.of(
-                        Proto.State.newBuilder().setUnknownFields(unknown),
-                        Proto.State.newBuilder().addTokenCreators(nested))) {
+                        Proto.ControlState.newBuilder().setUnknownFields(unknown),
+                        Proto.ControlState.newBuilder().addNodes(nested))) {
             ByteBuf out = Unpooled.buffer();
             ProtoFields.write(out, message.build());
-            assertThatThrownBy(() -> ProtoFields.read(out, Proto.State.parser()))
+            assertThatThrownBy(() -> ProtoCodec.readState(out))
                     .isInstanceOf(WireFormatException.class)
                     .hasMessageContainingAll("field 999", "upgrade this node");
         }
     }
 
     @Test
+    void commandsThatAreNestedTooDeeplyAreRefused() {
+        Command command = new ClusterCommand.SetVoters(3);
+        for (int depth = 0; depth < 20; depth++) {
+            command = new ClusterCommand.Batch(List.of(command));
+        }
+        ByteBuf bytes = encoded(command);
+        assertThatThrownBy(() -> ProtoCodec.readCommand(bytes)).hasMessageContaining("nested too deeply");
+    }
+
+    @Test
     void aDamagedCommandGivesAValueOrARefusalAndNoRuleThrows() {
-        for (Command command : SAMPLES) {
-            ByteBuf good = encoded(command);
-            for (int bit = 8; bit < 8 * good.readableBytes(); bit++) {
-                ByteBuf bad = good.copy().setByte(bit / 8, good.getByte(bit / 8) ^ (1 << bit % 8));
-                Command decoded;
-                try {
-                    decoded = CommandFormat.read(bad);
-                } catch (WireFormatException | IllegalArgumentException refused) {
-                    continue; // Frame reports both as a WireFormatException.
-                }
-                assertThat(Fixture.withPool().apply(decoded)).isNotNull();
+        ALL_SAMPLES.forEach(command -> checkDamaged(encoded(command), ProtoCodec::readCommand));
+        SAMPLES_OF_VERSION_5.forEach(command -> checkDamaged(inVersion5(command), Format5::readCommand));
+    }
+
+    private static void checkDamaged(ByteBuf good, Function<ByteBuf, Command> reader) {
+        ControlState state = Fixture.withPool().state();
+        for (int bit = 8; bit < 8 * good.readableBytes(); bit++) {
+            ByteBuf bad = good.copy().setByte(bit / 8, good.getByte(bit / 8) ^ (1 << bit % 8));
+            Command decoded;
+            try {
+                decoded = reader.apply(bad);
+            } catch (WireFormatException | IllegalArgumentException refused) {
+                continue; // Frame reports both as a WireFormatException.
             }
+            assertThat(ControlStateMachine.apply(state, state.index() + 1, decoded)).isNotNull();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.wire;
 
+import io.ashlar.metadata.model.SessionImage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.ChunkId;
@@ -85,7 +86,7 @@ import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.metadata.volumes.VolumeTraits;
 import io.ashlar.metadata.volumes.VolumeTraits.Trashed;
-import io.ashlar.metadata.wire.SessionImage.Session;
+import io.ashlar.metadata.model.SessionImage.Session;
 import io.ashlar.metadata.wire.SnapshotCodec.Snapshot;
 import java.time.Duration;
 import java.util.List;

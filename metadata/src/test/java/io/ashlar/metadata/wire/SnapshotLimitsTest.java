@@ -1,5 +1,6 @@
 package io.ashlar.metadata.wire;
 
+import io.ashlar.metadata.model.SessionImage;
 import static io.ashlar.metadata.machine.Tenants.GIB;
 import static io.ashlar.metadata.machine.Tenants.request;
 import static io.ashlar.metadata.machine.Tenants.volume;
@@ -98,7 +99,8 @@ class SnapshotLimitsTest {
                 state.withProjects(
                         state.projects().withHosts(new TreeMap<>(Map.of("h", "missing"))));
         ControlState unencodable = state.withHost(new HostRecord("h".repeat(2000)));
-        ControlState lossy = state.withVersions(state.versions().withActive(1));
+        ControlState newest = SnapshotHistory.ofVersion(SnapshotHistory.NEWEST).state();
+ControlState lossy = newest.withVersions(newest.versions().withActive(5));
         for (ControlState bad : List.of(undecodable, unencodable, lossy)) {
             assertThatThrownBy(() -> SnapshotCodec.encodeVerified(new Snapshot(bad, NO_SESSIONS)))
                     .isInstanceOf(WireFormatException.class);

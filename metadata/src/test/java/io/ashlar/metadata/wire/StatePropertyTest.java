@@ -13,13 +13,13 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class StatePropertyTest {
     private static final int COMMANDS = 300;
-    private static final List<Integer> FORMATS = List.of(3, 2, 3, 1);
+    private static final List<Integer> FORMATS = List.of(3, 2, 6, 1, 5, 6);
 
     static LongStream seeds() {
         Long only = Long.getLong("states.seed");
         return only != null
                 ? LongStream.of(only)
-                : LongStream.range(0, Long.getLong("states.seeds", 4));
+                : LongStream.range(0, Long.getLong("states.seeds", 6));
     }
 
     @ParameterizedTest

@@ -39,9 +39,6 @@ public final class AdministrationRules {
                             + Names.quoted(request.key())
                             + " is no longer known; check what it changed, and use another key");
         }
-        if (step.isVersion3()) {
-            checkSteps(request);
-        }
         Result result = step.apply(command.change());
         Administration next = audited(result.state(), request, step.index());
         if (!request.key().isEmpty()) {
@@ -80,18 +77,8 @@ public final class AdministrationRules {
     }
 
     private static DoneRequest begun(Step step, AdminRequest request) {
-        String project = step.isVersion3() ? Projects.projectOf(request.token()) : "";
+        String project = Projects.projectOf(request.token());
         return new DoneRequest(step.index(), request.digest(), List.of(), 0, "", project);
-    }
-
-    /** The result of each step is kept with the request's key. */
-    public static void checkSteps(AdminRequest request) {
-        if (!request.key().isEmpty() && request.step() >= Limits.STEPS_PER_REQUEST_MAX) {
-            throw Rejection.invalid(
-                    "only a part was done, since one request makes at most "
-                            + Limits.STEPS_PER_REQUEST_MAX
-                            + " changes; repeat it with a new key for the rest");
-        }
     }
 
     private static @Nullable DoneRequest known(ControlState state, AdminRequest request) {
@@ -106,12 +93,7 @@ public final class AdministrationRules {
      */
     private static Administration audited(ControlState state, AdminRequest request, long index) {
         Administration present = state.administration();
-        if (request.step() != 0) {
-            return present;
-        }
-        return state.versions().active() >= 3
-                ? present.withFairly(request.entry(index))
-                : present.with(request.entry(index));
+        return request.step() == 0 ? present.withFairly(request.entry(index)) : present;
     }
 
     private static void check(Step step, AdminRequest request) {

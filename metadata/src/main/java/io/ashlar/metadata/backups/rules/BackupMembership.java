@@ -27,7 +27,7 @@ public final class BackupMembership {
      * under a project's local names.
      */
     public static ControlState tidied(ControlState before, ControlState after) {
-        if (before.versions().active() < 3 || after.backups().policies().isEmpty()) {
+        if ( after.backups().policies().isEmpty()) {
             return after;
         }
         SortedMap<VolumeId, ExternalBase> newBases =

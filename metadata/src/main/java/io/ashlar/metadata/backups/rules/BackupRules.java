@@ -55,10 +55,6 @@ public final class BackupRules {
             throw Rejection.invalid(
                     "the CA certificates are too long; give only those of the server's CA");
         }
-        if (step.isVersion3() && !repository.isWithinLimits()) {
-            throw Rejection.invalid(
-                    "the address or the credentials are too long; check them for mistakes");
-        }
         Optional<BackupRepository> former = Optional.ofNullable(book.repositories().get(name));
         if (!former.map(BackupRepository::secrets).equals(command.expected())) {
             throw Rejection.stale("repository " + name + " was changed meanwhile; try again");
@@ -201,9 +197,6 @@ public final class BackupRules {
         if (policy.revision() != command.expectedRevision()) {
             throw Rejection.stale("policy " + policy.name() + " was changed meanwhile; try again");
         }
-        if (step.isVersion3() && !command.status().isWithinLimits()) {
-            throw Rejection.invalid("the status is too large; report this as a bug");
-        }
         return step.applied(with(step.state(), policy.with(command.status(), step.index())));
     }
 
@@ -212,10 +205,6 @@ public final class BackupRules {
         BackupStatus status = command.change().status();
         if (status.running().isEmpty()) {
             throw Rejection.invalid("a backup without a run; report this as a bug");
-        }
-        if (step.isVersion3()
-                && command.snapshots().volumes().size() > Limits.VOLUMES_PER_BACKUP_MAX) {
-            throw Rejection.invalid("a backup of too many volumes; report this as a bug");
         }
         var labels = new TreeMap<>(Map.of(BackupPolicy.SNAPSHOT_LABEL, command.change().policy()));
         Result taken =
@@ -244,21 +233,6 @@ public final class BackupRules {
                         policy.with(
                                 status.with(next -> next.running(Optional.of(frozen))),
                                 step.index())));
-    }
-
-    /** Limits the length of the texts that name a base's source. */
-    static void check(Step step, ExternalBase base) {
-        String name =
-                switch (base) {
-                    case ExternalBase.OfBackup backup -> backup.volume();
-                    case ExternalBase.OfNbd nbd -> nbd.url();
-                };
-        if (step.isVersion3() && name.length() > Limits.BACKUP_ADDRESS_MAX) {
-            throw Rejection.invalid(
-                    "the name of the source is too long; use up to "
-                            + Limits.BACKUP_ADDRESS_MAX
-                            + " characters");
-        }
     }
 
     private static ControlState with(ControlState state, BackupPolicy policy) {

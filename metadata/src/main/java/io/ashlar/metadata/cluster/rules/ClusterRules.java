@@ -1,5 +1,7 @@
 package io.ashlar.metadata.cluster.rules;
 
+import io.ashlar.metadata.model.Command;
+import java.util.List;
 import static io.ashlar.metadata.cluster.rules.LayoutRules.keepingLayouts;
 
 import io.ashlar.metadata.cluster.ClusterCommand;
@@ -13,10 +15,13 @@ import io.ashlar.metadata.volumes.rules.QosRules;
 
 /** Passes each {@link ClusterCommand} to its rules. */
 public final class ClusterRules {
+    private static final CodingRules CODING = new CodingRules();
+
     private ClusterRules() {}
 
     public static Result apply(Step step, ClusterCommand command) {
         return switch (command) {
+            case ClusterCommand.Batch c -> applyAll(step, c.changes());
             case ClusterCommand.InitializeCluster c -> NodeRules.initialize(step, c);
             case ClusterCommand.RegisterNode c -> NodeRules.register(step, c);
             case ClusterCommand.Announce c -> UpgradeRules.announce(step, c);
@@ -50,12 +55,12 @@ public final class ClusterRules {
             case ClusterCommand.SetReplicas c ->
                     keepingLayouts(step, ReplicaCountRules.set(step, c));
             case ClusterCommand.RaiseInSyncMin c -> ReplicaCountRules.raiseMinimum(step, c);
-            case ClusterCommand.SetCoding c -> keepingLayouts(step, CodingRules.set(step, c));
-            case ClusterCommand.PlaceFragments c -> CodingRules.place(step, c);
-            case ClusterCommand.ReportStripes c -> CodingRules.report(step, c, false);
-            case ClusterCommand.ReportRemnants c -> CodingRules.report(step, c.report(), true);
+            case ClusterCommand.SetCoding c -> CODING.set(step, c);
+            case ClusterCommand.PlaceFragments c -> CODING.place(step, c);
+            case ClusterCommand.ReportStripes c -> CODING.report(step, c, false);
+            case ClusterCommand.ReportRemnants c -> CODING.report(step, c.report(), true);
             case ClusterCommand.ReportInventory c -> CodingRules.reportInventory(step, c);
-            case ClusterCommand.ReportHolders c -> CodingRules.reportHolders(step, c);
+            case ClusterCommand.ReportHolders c -> CODING.reportHolders(step, c);
             case ClusterCommand.ReportDamage c -> CodingRules.reportDamage(step, c);
             case ClusterCommand.DeletePool c -> PoolRules.delete(step, c);
             case ClusterCommand.ReconfigureGroup c -> GroupRules.reconfigure(step, c);
@@ -83,5 +88,13 @@ public final class ClusterRules {
         }
         ControlState state = step.state();
         return step.applied(state.withAdministration(state.administration().withClusterName(name)));
+    }
+
+    private static Result applyAll(Step step, List<Command> changes) {
+        Result result = step.applied(step.state());
+        for (Command change : changes) {
+            result = step.on(result.state()).apply(change);
+        }
+        return result;
     }
 }

@@ -17,10 +17,14 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Commands about a pool's erasure coding and its damage (docs/protocol.md, "Fragment layouts"). */
-final class CodingRules {
-    private CodingRules() {}
+public class CodingRules {
+    public CodingRules() {}
 
-    static Result set(Step step, ClusterCommand.SetCoding command) {
+    public final Result set(Step step, ClusterCommand.SetCoding command) {
+        return LayoutRules.keepingLayouts(step, withCode(step, command));
+    }
+
+    private Result withCode(Step step, ClusterCommand.SetCoding command) {
         ControlState state = step.state();
         Pool pool = step.pool(command.pool());
         if (command.coldSeconds() < 1 || command.coldSeconds() > PoolCoding.COLD_SECONDS_MAX) {
@@ -66,7 +70,7 @@ final class CodingRules {
                         state.groupsOf(pool.id())));
     }
 
-    static Result place(Step step, ClusterCommand.PlaceFragments command) {
+    public final Result place(Step step, ClusterCommand.PlaceFragments command) {
         ControlState state = step.state();
         Pool pool = step.pool(command.pool());
         PoolCoding coding = pool.coding();
@@ -95,7 +99,7 @@ final class CodingRules {
     }
 
     /** A later primary's view includes the revision, so it places no fragment by an earlier one. */
-    static Result report(Step step, ClusterCommand.ReportStripes command, boolean hasRemnants) {
+    public final Result report(Step step, ClusterCommand.ReportStripes command, boolean hasRemnants) {
         Pool pool =
                 ofPrimary(
                         step,
@@ -145,7 +149,7 @@ final class CodingRules {
         return pool;
     }
 
-    static Result reportHolders(Step step, ClusterCommand.ReportHolders command) {
+    final Result reportHolders(Step step, ClusterCommand.ReportHolders command) {
         ControlState state = step.state();
         Pool pool = step.pool(command.pool());
         NodeRecord node = state.nodes().get(command.process().node());
@@ -161,15 +165,12 @@ final class CodingRules {
                                 .reported(node, command.seals(), state.groupsOf(pool.id()))));
     }
 
-    private static Result applied(Step step, Pool pool, PoolCoding coding) {
+    private Result applied(Step step, Pool pool, PoolCoding coding) {
         return applied(step, adapted(step, pool, coding));
     }
 
     /** The first inventory gives the holders their slots, which changes where fragments belong. */
-    private static Pool adapted(Step step, Pool pool, PoolCoding coding) {
-        if (!step.isVersion4()) {
-            return pool.withCoding(coding);
-        }
+    protected Pool adapted(Step step, Pool pool, PoolCoding coding) {
         ControlState state = step.state();
         return pool.withCoding(pool.inventory().holders().isEmpty() ? coding.unbalanced() : coding)
                 .withInventory(pool.inventory().adapted(pool.coding(), coding, state.nodes()));

@@ -26,7 +26,7 @@ import java.util.TreeMap;
  * "Restart"). Each rule here keeps a replica out that could lack an acknowledged write, or a
  * process that could act on a configuration that has been superseded.
  */
-final class GroupRules {
+public final class GroupRules {
     private GroupRules() {}
 
     static Result reconfigure(Step step, ClusterCommand.ReconfigureGroup command) {
@@ -42,21 +42,26 @@ final class GroupRules {
         };
     }
 
-    static Result resume(Step step, ClusterCommand.ResumeGroup command) {
-        PgId pg = command.change().pg();
-        Result result =
+    /** Reconfigures a group, and records where its log continues. */
+    public static Result restart(Step step, ClusterCommand.ResumeGroup command) {
+        return 
                 withRestartPoint(
                         step,
                         reconfigure(step, command.change()),
-                        pg,
+                        command.change().pg(),
                         command.lastEpoch(),
                         command.lastSequence());
+    }
+
+    static Result resume(Step step, ClusterCommand.ResumeGroup command) {
+        PgId pg = command.change().pg();
+        Result result = restart(step, command);
         PgConfig group = result.state().placementGroups().get(pg);
         PgConfig former = step.state().placementGroups().get(pg);
         Change change = command.change().change();
         if (group == null
                 || former == null
-                || !step.isVersion5()
+                
                 || !(change instanceof Change.Lead || change instanceof Change.LeadAlone)) {
             return result;
         }

@@ -300,9 +300,7 @@ final class NodeRules {
                                 .formatted(node, pool.name()));
             }
         }
-        if (step.isVersion4()) {
             state = state.withHistory(state.history().withRemoved(node));
-        }
         return step.applied(state.withoutNode(node));
     }
 

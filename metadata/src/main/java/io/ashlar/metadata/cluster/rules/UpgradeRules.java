@@ -30,24 +30,6 @@ public final class UpgradeRules {
 
     private UpgradeRules() {}
 
-    /** The rejection of a command that needs a newer format version than the active one. */
-    public static Optional<Outcome.Rejected> refusal(
-            ControlState state, long index, Command command) {
-        int active = state.versions().active();
-        if (command.formatVersion() <= active) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                new Outcome.Rejected(
-                        index,
-                        Reason.VERSION,
-                        "this needs format version "
-                                + command.formatVersion()
-                                + ", and the cluster uses "
-                                + active
-                                + "; upgrade all nodes, then run 'ashlar upgrade finalize'"));
-    }
-
     static Result announce(Step step, ClusterCommand.Announce command) {
         Versions versions = step.state().versions();
         // Until it is founded, a cluster may still be below the oldest version of its nodes.
@@ -81,8 +63,7 @@ public final class UpgradeRules {
         }
         ControlState next =
                 state.withVersions(versions.withActive(command.format())).at(step.index());
-        next = command.format() >= 3 ? VolumeJobs.withoutOrphans(next) : next;
-        if (!step.isVersion6() && step.on(next).isVersion6()) {
+        if (!versions.isFormat6() && next.versions().isFormat6()) {
             next = JobRules.scrubAfterUpgrade(step.on(withCatchUpsEnded(next, step.index())));
             next = AssumedViews.recorded(next, step.index());
         }

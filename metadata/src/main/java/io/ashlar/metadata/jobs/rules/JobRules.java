@@ -107,7 +107,7 @@ public final class JobRules {
     private static Result startScrub(Step step, JobKind.Scrub kind, JobStamp stamp) {
         ControlState state = step.state();
         Optional<JobRecord> same = state.jobs().openLike(kind).filter(UpgradeScrub::is);
-        if (same.isPresent() && step.isVersion6()) {
+        if (same.isPresent() && step.isFormat6()) {
             return step.applied(state, same.get().id());
         }
         Integer pool = null;
@@ -306,9 +306,7 @@ public final class JobRules {
 
     static ControlState with(ControlState state, JobRecord job) {
         return state.withJobs(
-                state.versions().active() >= 3
-                        ? state.jobs().with(job, each -> projectOf(state, each))
-                        : state.jobs().with(job));
+                state.jobs().with(job, each -> projectOf(state, each)));
     }
 
     /**

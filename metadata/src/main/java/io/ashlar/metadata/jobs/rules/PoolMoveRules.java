@@ -1,5 +1,6 @@
 package io.ashlar.metadata.jobs.rules;
 
+import java.util.function.BiPredicate;
 import io.ashlar.metadata.cluster.GroupSet;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.jobs.JobCommand;
@@ -24,7 +25,7 @@ import java.util.List;
  * last group switches the pool, provided that the owner has not changed, and nothing of {@link
  * PoolMoves#obstacle} applies.
  */
-final class PoolMoveRules {
+public final class PoolMoveRules {
     private PoolMoveRules() {}
 
     // ---- commands
@@ -125,6 +126,11 @@ final class PoolMoveRules {
 
     /** A group of the new pool has copied a layer. */
     static Result finish(Step step, JobCommand.FinishLayer command) {
+        return finish(step, command, (state, move) -> PoolMoves.obstacle(state, move).isPresent());
+    }
+
+    /** As above, with the test of whether a move must not complete yet. */
+    public static Result finish(Step step, JobCommand.FinishLayer command, BiPredicate<ControlState, MovePool> mustWait) {
         ControlState state = step.state();
         JobRecord job = state.jobs().all().get(command.job());
         if (job == null || !job.isOpen() || !(job.kind() instanceof MovePool move)) {
@@ -143,8 +149,7 @@ final class PoolMoveRules {
             return step.applied(state);
         }
         MovePool copied =
-                PoolMoves.obstacle(state, move).isPresent()
-                        ? move.onCopied().released()
+                mustWait.test(state, move) ? move.onCopied().released()
                         : move.onCopied();
         state = round(step, state, further, copied);
         boolean isWhole = copied.due(volume) == 0 && PoolMoves.isHeld(state, volume);

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.locks.rules;
 
+import io.ashlar.metadata.cluster.ClusterCommand;
+import java.util.function.BiPredicate;
 import io.ashlar.metadata.locks.LockBook;
 import io.ashlar.metadata.locks.LockBook.PendingChange;
 import io.ashlar.metadata.locks.LockCommand;
@@ -29,7 +31,16 @@ public final class DelayedChanges {
 
     private DelayedChanges() {}
 
+    /** Another change of the same object replaces the first, and waits for the whole delay. */
     static Result delay(Step step, LockCommand.DelayChange command) {
+        Set<String> objects = objectsOf(step, command.change()).orElse(Set.of());
+        return queue(step, command, (other, _) -> isObsolete(step, other, objects));
+    }
+
+    /**
+     * @param isReplaced tests a queued change of the same project, given the new one's description
+     */
+    public static Result queue(Step step, LockCommand.DelayChange command, BiPredicate<PendingChange, String> isReplaced) {
         if (!(step.attempt(trial -> trial.apply(command.change())).outcome()
                         instanceof Outcome.Rejected(_, var reason, String description))
                 || reason != Reason.DELAYED) {
@@ -43,14 +54,9 @@ public final class DelayedChanges {
             }
         }
         String project = projectOf(command.change());
-        // Another change of the same object replaces the first, and waits for the whole delay.
-        Set<String> objects =
-                step.isVersion4() ? objectsOf(step, command.change()).orElse(Set.of()) : Set.of();
         pending.removeIf(other ->
                 projectOf(other.change()).equals(project)
-                        && (step.isVersion4()
-                                ? isObsolete(step, other, objects)
-                                : other.description().equals(description)));
+                        && isReplaced.test(other, description));
         long ofProjects =
                 pending.stream().filter(other -> !projectOf(other.change()).isEmpty()).count();
         boolean isFull =
@@ -79,7 +85,11 @@ public final class DelayedChanges {
 
     /** Empty unless a project's token has asked for the change. */
     public static String projectOf(Command change) {
-        return change instanceof ProjectCommand.InProject(String project, _) ? project : "";
+        return switch (change) {
+            case ProjectCommand.InProject(String project, _) -> project;
+            case ClusterCommand.Batch(var changes) -> projectOf(changes.getFirst());
+            default -> "";
+        };
     }
 
     static Result cancel(Step step, long id) {
@@ -100,24 +110,24 @@ public final class DelayedChanges {
         List<PendingChange> due =
                 book.pending().stream().filter(change -> book.hasPassed(change.due())).toList();
         for (PendingChange change : due) {
-            // From format version 4 on, one change can drop the next.
-            if (!step.isVersion4() || state.locks().pending().contains(change)) {
+            // One change can drop the next.
+            if ( state.locks().pending().contains(change)) {
                 ControlState rest =
-                        without(state, step.isVersion4() ? change::equals : due::contains);
+                        without(state, change::equals);
                 state = undelayed(step.on(rest), change.change()).state();
             }
         }
         return state;
     }
 
-    private static ControlState without(ControlState state, Predicate<PendingChange> isGone) {
+    public static ControlState without(ControlState state, Predicate<PendingChange> isGone) {
         LockBook book = state.locks();
         return state.withLocks(
                 book.withPending(book.pending().stream().filter(isGone.negate()).toList()));
     }
 
     /** Applies a change without the delay. One that no longer fits the state has no effect. */
-    private static Result undelayed(Step step, Command change) {
+    public static Result undelayed(Step step, Command change) {
         LockBook book = step.state().locks();
         LockSettings settings = book.settings();
         Result result =

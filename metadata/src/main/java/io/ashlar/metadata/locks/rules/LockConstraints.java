@@ -25,16 +25,31 @@ public final class LockConstraints {
     private LockConstraints() {}
 
     public static void check(Step step, Command command, ControlState after) {
-        ControlState before = step.state();
+        if (isExempt(step.state(), command)) {
+            return;
+        }
+        var change = new StateChange(step.state(), after);
+        checkData(command, change);
+        LockedPools.checkVoters(command, change);
+        if (step.state().locks().settings().isClusterLocked()
+                && Weakening.of(change).orElse(null) instanceof String weaker) {
+            throw new Rejection(Reason.DELAYED, weaker + values(change));
+        }
+    }
+
+    /** Whether no lock can stand against the command. */
+    public static boolean isExempt(ControlState before, Command command) {
         boolean isUnlocked =
                 !before.locks().isInForce() && before.locks().settings().trashSecondsMin() == 0;
         // These two commands end locks. The commands within them are checked on their own.
-        if (isUnlocked
+        return isUnlocked
                 || command instanceof LockCommand.AdvanceLockClock
-                || command instanceof LockCommand.VoteRelease) {
-            return;
-        }
-        var change = new StateChange(before, after);
+                || command instanceof LockCommand.VoteRelease;
+    }
+
+    /** Protects locked snapshots, their redundancy, and the trash. */
+    public static void checkData(Command command, StateChange change) {
+        ControlState after = change.after();
         String problem =
                 change.volumes().stream()
                         .map(id -> problemOfVolume(change, id))
@@ -42,7 +57,7 @@ public final class LockConstraints {
                         .findFirst()
                         .orElse(null);
         if (problem == null) {
-            problem = LockedPools.problem(command, before, after);
+            problem = LockedPools.problem(command, change.before(), after);
         }
         long trashMin = after.locks().settings().trashSecondsMin();
         if (problem == null && after.settings().trash().toSeconds() < trashMin) {
@@ -53,11 +68,6 @@ public final class LockConstraints {
         }
         if (problem != null) {
             throw new Rejection(Reason.LOCKED, problem);
-        }
-        String weaker = before.locks().settings().isClusterLocked() ? Weakening.of(change) : null;
-        if (weaker != null) {
-            throw new Rejection(
-                    Reason.DELAYED, step.isVersion4() ? weaker + values(change) : weaker);
         }
     }
 

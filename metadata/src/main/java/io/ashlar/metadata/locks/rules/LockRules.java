@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The rules for each {@link LockCommand}. */
 public final class LockRules {
-    private static final long VOTE_MILLIS = 3_600_000;
+    public static final long VOTE_MILLIS = 3_600_000;
     private static final int VOTES_PER_NODE_MAX = 256;
 
     private LockRules() {}
@@ -47,7 +47,7 @@ public final class LockRules {
             case LockCommand.DelayChange c -> DelayedChanges.delay(step, c);
             case LockCommand.CancelChange c -> DelayedChanges.cancel(step, c.id());
             case LockCommand.VoteRelease c -> vote(step, c);
-            case LockCommand.AdvanceLockClock c -> advance(step, c);
+            case LockCommand.AdvanceLockClock c -> step.applied(DelayedChanges.withDue(advanced(step, c)));
         };
     }
 
@@ -156,16 +156,16 @@ public final class LockRules {
     private static Result vote(Step step, LockCommand.VoteRelease command) {
         ControlState state = step.state();
         List<NodeId> servers = state.servers().stream().map(NodeRecord::id).toList();
-        Collection<NodeId> voters = step.isVersion4() ? state.nodes().keySet() : servers;
+        Collection<NodeId> voters = state.nodes().keySet();
         if (!voters.contains(command.node())) {
             throw Rejection.invalid(
                     command.node() + " is no server of this cluster; run this on one");
         }
         LockBook book = state.locks();
         List<ReleaseVote> votes = new ArrayList<>(book.votes());
-        // Before format version 4, a node has one vote, and a release ends all votes.
+        
         Predicate<ReleaseVote> isOnThis =
-                vote -> !step.isVersion4() || vote.volume().equals(command.volume());
+                vote ->  vote.volume().equals(command.volume());
         votes.removeIf(vote ->
                 (vote.node().equals(command.node()) && isOnThis.test(vote))
                         || !voters.contains(vote.node()));
@@ -193,21 +193,26 @@ public final class LockRules {
         if (missing > 0) {
             return step.applied(state.withLocks(book.withVotes(votes)), missing);
         }
-        LockBook released =
+        votes.removeIf(isOnThis);
+        return step.applied(state.withLocks(released(book.withVotes(votes), command)));
+    }
+
+    /** Ends the locks that a vote is about. */
+    public static LockBook released(LockBook book, LockCommand.VoteRelease command) {
+        return 
                 command.volume()
                         .map(volume ->
                                 book.with(volume, Collections.emptySortedMap())
                                         .withTrash(SortedMaps.without(book.trash(), volume))
-                                        .withVotes(
-                                                votes.stream().filter(isOnThis.negate()).toList()))
+                                        )
                         .orElse(
                                 LockBook.EMPTY
                                         .withClockMillis(book.clockMillis())
                                         .withSettings(book.settings().withoutClusterLock()));
-        return step.applied(state.withLocks(released));
     }
 
-    private static Result advance(Step step, LockCommand.AdvanceLockClock command) {
+    /** A step on the state with the later clock, and without the locks and votes that have ended. */
+    public static Step advanced(Step step, LockCommand.AdvanceLockClock command) {
         LockBook former = step.state().locks();
         if (command.expectedMillis() != former.clockMillis()) {
             throw Rejection.stale("the clock of the locks has advanced meanwhile; measure again");
@@ -227,7 +232,7 @@ public final class LockRules {
                 left = left.with(volume.getKey(), remaining(book, volume.getValue()));
             }
         }
-        return step.applied(DelayedChanges.withDue(step.on(step.state().withLocks(left))));
+        return step.on(step.state().withLocks(left));
     }
 
     private static <K> SortedMap<K, Deadline> remaining(

@@ -1,5 +1,8 @@
 package io.ashlar.metadata.locks.rules;
 
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.rules.Rejection;
+import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.common.ErasureCode;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
@@ -81,17 +84,23 @@ public final class LockedPools {
                 }
             }
         }
-        if (before.versions().active() >= 4
-                && (changesNodes || command instanceof ClusterCommand.SetVoters)) {
+        return null;
+    }
+
+    /** Keeps enough voters to read locked snapshots after the failures that their pools survive. */
+    @SuppressWarnings("ReferenceEquality") // an unchanged component is the same instance
+    static void checkVoters(Command command, StateChange change) {
+        ControlState before = change.before();
+        boolean changesNodes = before.nodes() != change.after().nodes() && !isRegistration(command);
+        if (changesNodes || command instanceof ClusterCommand.SetVoters) {
             for (int id : of(before)) {
                 Pool pool = before.pools().get(id);
-                if (pool != null && losesVoters(command, pool, before, after)) {
-                    return "pool %s has locked snapshots, and too few voters might remain to read them after failures; add nodes first, keep the voters, or wait until the locks end"
-                            .formatted(pool.name());
+                if (pool != null && losesVoters(command, pool, before, change.after())) {
+                    throw new Rejection(Outcome.Reason.LOCKED, "pool %s has locked snapshots, and too few voters might remain to read them after failures; add nodes first, keep the voters, or wait until the locks end"
+                            .formatted(pool.name()));
                 }
             }
         }
-        return null;
     }
 
     /** A node's report of its own state cannot be rejected. */
@@ -108,8 +117,7 @@ public final class LockedPools {
 
     /** Whether a pool that spanned sites keeps all its present replicas in the one that is left. */
     private static boolean givesUpLostSite(@Nullable Pool pool, Pool former, ControlState before) {
-        return before.versions().active() >= 4
-                && pool != null
+        return pool != null
                 && former.layout().spansSites()
                 && pool.layout().sites().size() == 1
                 && 2 * pool.replicas() >= former.replicas()

@@ -20,11 +20,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Recognizes the changes that the cluster lock delays. */
-final class Weakening {
+public final class Weakening {
     private Weakening() {}
 
-    /** What a change weakens, as a noun phrase; null if nothing. */
-    static @Nullable String of(StateChange change) {
+    /** What a change weakens, as a noun phrase. */
+    static Optional<String> of(StateChange change) {
+        return ofSettings(change)
+                .or(() -> fasterRotation(change))
+                .or(() -> lowerQuota(change))
+                .or(() -> LockingSchedules.crowding(change));
+    }
+
+    /** More frequent backups push older ones out of the retention sooner. */
+    private static Optional<String> fasterRotation(StateChange change) {
+        return first("backup policy", change.before().backups().policies(), change.after().backups().policies(),
+                (was, is) -> is.settings().usualSeconds() < was.settings().usualSeconds());
+    }
+
+    /** Of the cluster lock, or of a schedule, policy, repository or channel. */
+    public static Optional<String> ofSettings(StateChange change) {
         ControlState before = change.before();
         ControlState after = change.after();
         LockSettings former = before.locks().settings();
@@ -34,7 +48,7 @@ final class Weakening {
         if (now.delaySeconds() < former.delaySeconds()
                 || now.trashSecondsMin() < former.trashSecondsMin()
                 || now.lockSecondsMax() != former.lockSecondsMax()) {
-            return "a change of the cluster lock";
+            return Optional.of("a change of the cluster lock");
         }
         return Stream.of(
                         first(
@@ -57,13 +71,9 @@ final class Weakening {
                                 before.administration().channels(),
                                 after.administration().channels(),
                                 (was, is) -> was.changedMillis() != is.changedMillis()),
-                        deselection(change),
-                        before.versions().active() >= 4
-                                ? lowerQuota(change).or(() -> LockingSchedules.crowding(change))
-                                : Optional.<String>empty())
+                        deselection(change))
                 .flatMap(Optional::stream)
-                .findFirst()
-                .orElse(null);
+                .findFirst();
     }
 
     /** Of a project whose locking schedules it could stop, or whose locks it would shorten. */
@@ -120,7 +130,7 @@ final class Weakening {
                 || (was.everySeconds() != 0
                         && (is.everySeconds() != was.everySeconds()
                                 || is.atSeconds() != was.atSeconds()))
-                || (after.versions().active() >= 4 && is.usualSeconds() < was.usualSeconds())
+                
                 || isLower(is.bytesPerSecond(), was.bytesPerSecond())
                 || keepsLess(is.keep(), was.keep())
                 || (was.selection().hasCriteria()

@@ -85,7 +85,7 @@ final class MirrorAttributeRules {
         if (labels.size() > Limits.LABELS_PER_VOLUME_MAX) {
             labels.keySet().retainAll(wanted.labels().keySet());
         }
-        if (edit.state().versions().active() >= 6) {
+        if (edit.state().versions().isFormat6()) {
             keepSelectingLabels(edit.state(), volume, labels);
         }
         if (!labels.equals(volume.traits().labels())) {

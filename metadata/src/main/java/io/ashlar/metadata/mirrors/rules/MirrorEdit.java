@@ -1,5 +1,8 @@
 package io.ashlar.metadata.mirrors.rules;
 
+import io.ashlar.metadata.locks.LockBook;
+import io.ashlar.metadata.mirrors.MirrorExtras;
+import io.ashlar.metadata.model.Limits;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.hosts.MappingBook;
 import io.ashlar.metadata.mirrors.Mirror;
@@ -38,14 +41,20 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The changes that one command makes to a mirror and to the layers of its volumes. */
-final class MirrorEdit {
+public class MirrorEdit {
+    /** Makes the edit of a command. */
+    @FunctionalInterface
+    public interface Factory {
+        MirrorEdit begin(Step step, Command command, Mirror mirror);
+    }
+
     final Mirror before;
     final Mirror.Draft next;
     private final Command command;
     private final Step first;
     private ControlState state;
 
-    MirrorEdit(Step step, Command command, Mirror mirror) {
+    protected MirrorEdit(Step step, Command command, Mirror mirror) {
         this.command = command;
         before = mirror;
         next = new Mirror.Draft(mirror);
@@ -56,9 +65,8 @@ final class MirrorEdit {
                 (id, layers) -> layers.retainAll(volume(id).layers().snapshots().keySet()));
     }
 
-    /** Whether the rules of format version 3 apply. */
-    boolean hasExtras() {
-        return MirrorQueries.hasExtras(state);
+    protected LockBook locks() {
+        return state.locks();
     }
 
     ControlState state() {
@@ -77,6 +85,11 @@ final class MirrorEdit {
         if (!condition) {
             throw new Rejection(reason, "mirror " + before.name() + ": " + problem);
         }
+    }
+
+    /** Requires that the mirror stays within a bound of {@link MirrorLimits}. */
+    protected void requireRoom(boolean condition, Reason reason, String problem) {
+        require(condition, reason, problem);
     }
 
     void requireCurrent(boolean condition) {
@@ -125,8 +138,7 @@ final class MirrorEdit {
     /** Freezes the volumes as a new point. */
     void addPoint(UUID id, long millis, Set<VolumeId> volumes, boolean isAbandoned) {
         require(before.point(id).isEmpty(), Reason.EXISTS, "the point exists already; try again");
-        require(
-                !hasExtras() || next.points.size() < MirrorLimits.POINTS_MAX,
+        requireRoom( next.points.size() < MirrorLimits.POINTS_MAX,
                 Reason.IN_USE,
                 "moves between pools hold back too many points; wait until they have finished");
         String name =
@@ -273,7 +285,7 @@ final class MirrorEdit {
     }
 
     /** Records the volumes' present attributes as those of the newest point. */
-    void recordAttributes() {
+    protected void recordAttributes() {
         next.extras.attributes.clear();
         next.volumes
                 .keySet()
@@ -316,13 +328,47 @@ final class MirrorEdit {
         retainVolumes(kept);
         for (VolumeId id : dropped) {
             VolumeRecord copy = state.volumes().get(id);
-            if (copy != null && hasExtras()) {
-                state = TrashRules.withoutMappings(state, copy).withVolume(copy.withAnyHostLun(-1));
-                next.extras.formerCopies.put(id, copy.name());
-            }
+            if (copy != null) {
+ keepAsFormerCopy(copy); }
         }
         while (next.extras.formerCopies.size() > MirrorLimits.FORMER_COPIES_MAX) {
             next.extras.formerCopies.pollFirstEntry();
         }
+    }
+
+    protected void keepAsFormerCopy(VolumeRecord copy) {
+        state = TrashRules.withoutMappings(state, copy).withVolume(copy.withAnyHostLun(-1));
+        next.extras.formerCopies.put(copy.id(), copy.name());
+    }
+
+    /** Drops the copies that have never been complete, and are not among these. */
+    protected void dropIncompleteCopies(Set<VolumeId> kept) {
+        dropCopies(kept);
+    }
+
+    /** Only a worker's points are conditional on the revision. */
+    protected void recordRequest(UUID point) {
+        requireRoom(next.extras.requested.size() < MirrorLimits.REQUESTED_MAX, Reason.IN_USE, MirrorRules.TOO_MANY_POINTS);
+        next.extras.requested.add(point);
+    }
+
+    protected void inheritMismatch(String mismatch) {
+        next.extras.inheritedMismatch = mismatch;
+    }
+
+    protected void prepareResync() {
+        MirrorExtras.Draft extras = next.extras;
+        if (before.role() != Role.DESTINATION) {
+            // The first point from the peer shows which of them it actually has.
+            extras.waiting.addAll(before.unconfirmedVolumes());
+            recordAttributes();
+        }
+        if (before.isRecovered() || !extras.inheritedMismatch.isEmpty()) {
+            MirrorSnapshotRules.setAside(this);
+        }
+        // The peer may never have had them, so their absence there must not delete them.
+        extras.sharedSnapshots.clear();
+        extras.requested.clear();
+        retire(next.points.size() - Limits.MIRROR_POINTS_MAX);
     }
 }

@@ -32,27 +32,10 @@ final class MirrorPeerRules {
             throw Rejection.invalid(
                     "there are " + Limits.MIRROR_PEERS_MAX + " peers already; remove one");
         }
-        if (MirrorQueries.hasExtras(step.state()) && !isWithinLimits(peer)) {
-            throw Rejection.invalid(
-                    start + "an address or a credential is too long; pair the clusters again");
-        }
         peer.link()
                 .ifPresent(link ->
                         Rejection.requireValid(start, problem(step.state(), peer.name(), link)));
         return step.applied(step.state().withMirrors(book.with(peer)));
-    }
-
-    private static boolean isWithinLimits(MirrorPeer peer) {
-        int max = MirrorLimits.CREDENTIAL_MAX;
-        return peer.invitation().stream().allMatch(each -> each.tokenHash().length() <= max)
-                && peer.link().stream()
-                        .allMatch(link ->
-                                link.caFingerprint().length() <= max
-                                        && link.tokenHash().length() <= max
-                                        && link.token().box().length() <= max
-                                        && link.addresses().stream()
-                                                .allMatch(each ->
-                                                        each.length() <= Limits.ADDRESS_MAX));
     }
 
     private static @Nullable String problem(ControlState state, String name, MirrorPeer.Link link) {

@@ -39,7 +39,7 @@ public final class MirrorRules {
     /** The points that a destination keeps, and the acknowledged ones that a source keeps. */
     static final int POINTS_KEPT = 2;
 
-    private static final String TOO_MANY_POINTS =
+    static final String TOO_MANY_POINTS =
             "too many points are waiting for the peer; wait until it has caught up";
 
     private MirrorRules() {}
@@ -49,7 +49,7 @@ public final class MirrorRules {
             case MirrorCommand.SetMirrorPeer c -> MirrorPeerRules.set(step, c);
             case MirrorCommand.DeleteMirrorPeer c -> MirrorPeerRules.delete(step, c);
             case MirrorCommand.CreateMirror c -> create(step, c);
-            case MirrorCommand.ChangeMirror c -> change(step, c);
+            case MirrorCommand.ChangeMirror c -> change(step, c, MirrorEdit::new);
         };
     }
 
@@ -111,19 +111,19 @@ public final class MirrorRules {
         return step.applied(state.withMirrors(book.with(edit.next.done())));
     }
 
-    static Result change(Step step, MirrorCommand.ChangeMirror command) {
+    public static Result change(Step step, MirrorCommand.ChangeMirror command, MirrorEdit.Factory edits) {
         MirrorBook book = step.state().mirrors();
         Mirror mirror = book.withId(command.mirror()).orElse(null);
         if (mirror == null) {
             throw Rejection.notFound(
                     "the mirror was deleted; list the others with 'ashlar mirror status'");
         }
-        MirrorEdit edit = new MirrorEdit(step, command, mirror);
+        MirrorEdit edit = edits.begin(step, command, mirror);
         checkConditions(edit, command);
         dispatch(edit, command.change());
         if (command.change() instanceof MirrorChange.TakePoint point
                 && command.expectedRevision() == 0) {
-            recordRequest(edit, point.id());
+            edit.recordRequest(point.id());
         }
         ControlState state =
                 withNewLayers(step.state(), edit.step().state(), command.held().keySet());
@@ -273,17 +273,6 @@ public final class MirrorRules {
                 && mirror.recoveryPoint().isPresent();
     }
 
-    /** Only a worker's points are conditional on the revision. */
-    private static void recordRequest(MirrorEdit edit, UUID point) {
-        if (edit.hasExtras()) {
-            edit.require(
-                    edit.next.extras.requested.size() < MirrorLimits.REQUESTED_MAX,
-                    Reason.IN_USE,
-                    TOO_MANY_POINTS);
-            edit.next.extras.requested.add(point);
-        }
-    }
-
     private static void takePoint(MirrorEdit edit, UUID id, long millis) {
         edit.requireRole(Role.SOURCE);
         edit.require(
@@ -291,9 +280,7 @@ public final class MirrorRules {
                 Reason.IN_USE,
                 TOO_MANY_POINTS);
         edit.addPoint(id, millis, edit.before.volumes().keySet(), false);
-        if (edit.hasExtras()) {
-            edit.recordAttributes();
-        }
+        edit.recordAttributes();
     }
 
     private static void acknowledge(MirrorEdit edit, Optional<UUID> point) {
@@ -384,31 +371,12 @@ public final class MirrorRules {
                         ? before.volumes().keySet()
                         : newest(edit).layers().keySet();
         restartAs(edit, Role.DESTINATION);
-        if (edit.hasExtras()) {
-            prepareResync(edit);
-        }
+        edit.prepareResync();
         edit.addPoint(change.id(), change.millis(), withData, true);
         if (before.isRecovered()) {
             edit.forgetPoints(); // the snapshots stay, but they may hold half a transfer
             edit.next.isRecovered = false;
         }
-    }
-
-    private static void prepareResync(MirrorEdit edit) {
-        Mirror before = edit.before;
-        MirrorExtras.Draft extras = edit.next.extras;
-        if (before.role() != Role.DESTINATION) {
-            // The first point from the peer shows which of them it actually has.
-            extras.waiting.addAll(before.unconfirmedVolumes());
-            edit.recordAttributes();
-        }
-        if (before.isRecovered() || !extras.inheritedMismatch.isEmpty()) {
-            MirrorSnapshotRules.setAside(edit);
-        }
-        // The peer may never have had them, so their absence there must not delete them.
-        extras.sharedSnapshots.clear();
-        extras.requested.clear();
-        edit.retire(edit.next.points.size() - Limits.MIRROR_POINTS_MAX);
     }
 
     private static void restartAs(MirrorEdit edit, Role role) {
@@ -418,9 +386,7 @@ public final class MirrorRules {
                         : edit.before.mismatch();
         if (!mismatch.isEmpty()) {
             edit.forgetPoints(); // they must not be the base of a difference
-            if (edit.hasExtras()) {
-                edit.next.extras.inheritedMismatch = mismatch;
-            }
+            edit.inheritMismatch(mismatch);
         }
         edit.next.role = role;
         edit.next.verification = Mirror.Verification.NONE;
@@ -432,10 +398,10 @@ public final class MirrorRules {
         edit.requireCurrent(before.role() == from);
         edit.cancelTransfer();
         edit.returnToNewestPoint();
-        if (edit.hasExtras() && from == Role.DESTINATION && !before.isRecovered()) {
+        if (from == Role.DESTINATION && !before.isRecovered()) {
             Set<VolumeId> complete = new TreeSet<>(before.extras().waiting());
             before.newest().ifPresent(point -> complete.addAll(point.layers().keySet()));
-            edit.dropCopies(complete);
+            edit.dropIncompleteCopies(complete);
         }
         edit.retainVolumes(Set.of());
     }
@@ -452,9 +418,7 @@ public final class MirrorRules {
     }
 
     private static void requireTexts(MirrorEdit edit, String... texts) {
-        edit.require(
-                !edit.hasExtras()
-                        || Stream.of(texts)
+        edit.requireRoom(Stream.of(texts)
                                 .allMatch(text -> text.length() <= MirrorLimits.TEXT_MAX),
                 Reason.INVALID,
                 "a message has more than " + MirrorLimits.TEXT_MAX + " characters; shorten it");

@@ -138,7 +138,7 @@ final class MirrorSnapshotRules {
                 layers.snapshotNamed(wanted.name())
                         .filter(other -> other.layer() != layer)
                         .orElse(null);
-        LockBook locks = edit.step().isVersion4() ? edit.state().locks() : LockBook.EMPTY;
+        LockBook locks = edit.locks();
         boolean isAvailable =
                 !locks.isLocked(id, layer)
                         && (holder == null

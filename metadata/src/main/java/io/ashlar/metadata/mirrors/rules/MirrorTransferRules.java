@@ -26,8 +26,7 @@ final class MirrorTransferRules {
 
     static void addCopy(MirrorEdit edit, MirrorChange.AddCopy change) {
         edit.requireRole(Role.DESTINATION);
-        edit.require(
-                !edit.hasExtras() || edit.next.volumes.size() < MirrorLimits.MEMBERS_MAX,
+        edit.requireRoom(edit.next.volumes.size() < MirrorLimits.MEMBERS_MAX,
                 Reason.INVALID,
                 "it has too many copies of volumes that were replaced; delete it, and create it again");
         Step step = edit.step();
@@ -45,15 +44,14 @@ final class MirrorTransferRules {
                         && change.incremental().containsAll(incoming.bases().keySet())
                         && volumes.containsAll(incoming.bases().keySet())
                         && (incoming.snapshot().isEmpty() || volumes.size() == 1));
-        edit.require(
-                !edit.hasExtras() || volumes.size() <= Limits.VOLUMES_PER_MIRROR_MAX,
+        edit.requireRoom(volumes.size() <= Limits.VOLUMES_PER_MIRROR_MAX,
                 Reason.INVALID,
                 "the peer's point has too many volumes; take some out there");
         for (var each : incoming.attributes().entrySet()) {
             MirrorAttributeRules.check(edit, each.getKey(), each.getValue());
         }
         edit.cancelTransfer();
-        if (edit.hasExtras() && incoming.snapshot().isEmpty()) {
+        if ( incoming.snapshot().isEmpty()) {
             deleteUnusedCopies(edit, volumes);
         }
         Optional<MirrorPoint> common = change.transfer().base().flatMap(edit.before::point);
@@ -84,7 +82,7 @@ final class MirrorTransferRules {
     private static void deleteUnusedCopies(MirrorEdit edit, Set<VolumeId> needed) {
         Set<VolumeId> kept = new TreeSet<>(edit.next.volumes.keySet());
         kept.removeIf(id -> !needed.contains(id) && edit.hasNoData(id));
-        edit.dropCopies(kept);
+ edit.dropIncompleteCopies(kept);
     }
 
     private static Mirror.Transfer running(MirrorEdit edit, UUID stream) {

@@ -133,12 +133,7 @@ public final class LockQuotas {
         if (locksTooMuch(change, project, quotas.plus(needed))) {
             return " would have more locked snapshots than its quotas allow; wait until locks end";
         }
-        // Snapshots store the text of a rejection, so it may change only with the format.
-        String remedy =
-                change.before().versions().active() >= 5
-                        ? "lower the schedules' --keep or their lock duration"
-                        : "let them keep and lock less";
-        String text = "'s locking schedules would need %s %s, and its quota is %s; " + remedy;
+        String text = "'s locking schedules would need %s %s, and its quota is %s; lower the schedules' --keep or their lock duration";
         if (needed.snapshots() > Math.max(quotas.snapshots(), former.snapshots())) {
             return text.formatted(needed.snapshots(), "snapshots", quotas.snapshots());
         }

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Deleting a volume frees its quota at once, although the trash still holds its data. So that
  * repeated creation and deletion cannot fill the cluster, the usage with the trash is limited to
- * twice the quota. From format version 3 on, deleted ancestors do not count toward that limit: the
+ * twice the quota. Deleted ancestors do not count toward that limit: the
  * control loop flattens their clones instead, and a much higher limit applies while it has not.
  */
-public final class ProjectQuotas {
+public class ProjectQuotas {
     private enum Resource {
         BYTES("bytes", ProjectAmounts::bytes),
         VOLUMES("volumes", ProjectAmounts::volumes),
@@ -49,9 +49,9 @@ public final class ProjectQuotas {
         }
     }
 
-    private ProjectQuotas() {}
+    public ProjectQuotas() {}
 
-    public static void check(Step step, Command command, StateChange change) {
+    public final void check(Step step, Command command, StateChange change) {
         ControlState before = change.before();
         ControlState after = change.after();
         if (after.projects().all().isEmpty()) {
@@ -67,9 +67,7 @@ public final class ProjectQuotas {
             String excess =
                     project == null
                             ? null
-                            : excess(
-                                    step,
-                                    quotasFor(step, command, name, project.quotas()),
+                            : excess(quotasFor(step, command, name, project.quotas()),
                                     formerUsage(command, usage(before, name, !hosts.isEmpty())),
                                     usage(after, name, !hosts.isEmpty()));
             if (excess != null) {
@@ -84,12 +82,12 @@ public final class ProjectQuotas {
      * A locking schedule may exceed the quotas by what it needs, so that no other snapshots stop
      * it.
      */
-    private static ProjectAmounts quotasFor(
+    protected ProjectAmounts quotasFor(
             Step step, Command command, String project, ProjectAmounts quotas) {
         if (command instanceof LockCommand.RunSchedule) {
             return quotas.plus(LockQuotas.needed(step.state(), project));
         }
-        return step.isVersion3() && Shares.protectsData(command)
+        return Shares.protectsData(command)
                 ? quotas.withSnapshots(ProjectAmounts.UNLIMITED, ProjectAmounts.UNLIMITED)
                 : quotas;
     }
@@ -102,14 +100,17 @@ public final class ProjectQuotas {
                 : usage;
     }
 
-    private static ProjectUsage usage(ControlState state, String project, boolean countsHosts) {
-        return ProjectUsage.ofVolumes(state, project)
+    protected ProjectUsage usageOfVolumes(ControlState state, String project) {
+        return ProjectUsage.ofVolumes(state, project);
+    }
+
+    private ProjectUsage usage(ControlState state, String project, boolean countsHosts) {
+        return usageOfVolumes(state, project)
                 .withHosts(
                         countsHosts ? state.projects().hostCounts().getOrDefault(project, 0L) : 0);
     }
 
-    private static @Nullable String excess(
-            Step step, ProjectAmounts quotas, ProjectUsage before, ProjectUsage after) {
+    private static @Nullable String excess(ProjectAmounts quotas, ProjectUsage before, ProjectUsage after) {
         for (Resource resource : Resource.values()) {
             long quota = resource.of(quotas);
             long live = resource.of(after.live());
@@ -119,7 +120,7 @@ public final class ProjectQuotas {
                         + resource.unit
                         + ", and its quota is "
                         + quota
-                        + (step.isVersion3() && resource == Resource.BYTES
+                        + (resource == Resource.BYTES
                                 ? "; delete volumes or the snapshots from before a shrink, or have an administrator raise the quota"
                                 : "; delete what is not needed, or have an administrator raise the quota");
             }
@@ -130,9 +131,7 @@ public final class ProjectQuotas {
                         + resource.unit
                         + " including deleted ones, which is more than twice its quota of "
                         + quota
-                        + (step.isVersion3()
-                                ? "; purge the trash, or delete the snapshots of deleted volumes"
-                                : "; purge the trash, or delete the snapshots and clones of deleted volumes");
+                        + "; purge the trash, or delete the snapshots of deleted volumes";
             }
             long total = resource.of(after.total());
             if (total > resource.of(before.total())

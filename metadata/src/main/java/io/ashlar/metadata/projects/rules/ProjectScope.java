@@ -27,10 +27,16 @@ import java.util.stream.Stream;
  * runs on the whole state, with qualified names, and gives the result; its rejections could name
  * other objects, so their text is withheld.
  */
-final class ProjectScope {
+public final class ProjectScope {
     private ProjectScope() {}
 
     static Result apply(Step step, ProjectCommand.InProject command) {
+        Result result = confined(step, command);
+        return SettingRules.ofProject(step, QualifiedNames.of(command.change(), command.project()), result);
+    }
+
+    /** Runs the two passes. */
+    public static Result confined(Step step, ProjectCommand.InProject command) {
         ControlState state = step.state();
         String project = command.project();
         if (!state.projects().all().containsKey(project)) {
@@ -62,8 +68,7 @@ final class ProjectScope {
         for (String host : newHosts) {
             projects = projects.withHosts(SortedMaps.with(projects.hosts(), host, project));
         }
-        result = result.with(result.state().withProjects(projects));
-        return step.isVersion3() ? SettingRules.ofProject(step, qualified, result) : result;
+        return result.with(result.state().withProjects(projects));
     }
 
     /** The first pass has no views of hosts. */

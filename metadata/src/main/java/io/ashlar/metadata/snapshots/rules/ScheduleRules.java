@@ -58,14 +58,11 @@ final class ScheduleRules {
     }
 
     /**
-     * A command cannot name a volume in the trash. From format version 5 on it stays, unless
+     * A command cannot name a volume in the trash. It stays, unless
      * another has its name.
      */
     private static SortedSet<VolumeId> withTrashed(
             ControlState state, SnapshotSchedule schedule, SnapshotSchedule former) {
-        if (state.versions().active() < 5) {
-            return schedule.volumes();
-        }
         SortedSet<VolumeId> all = new TreeSet<>(schedule.volumes());
         former.volumes().stream()
                 .map(state.volumes()::get)

@@ -92,10 +92,8 @@ public final class LayerChecks {
                             + name
                             + " would depend on a chain of "
                             + below.size()
-                            + (step.state().versions().active() < 2
-                                    ? " others; copy the data instead"
-                                    : " others; delete snapshots that rollbacks have kept, or"
-                                            + " flatten the source, and try again in a minute"));
+                            + " others; delete snapshots that rollbacks have kept, or"
+                                            + " flatten the source, and try again in a minute");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.volumes.rules;
 
+import java.util.function.UnaryOperator;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.LegacyReservation;
 import io.ashlar.common.reservation.ReservationChange;
@@ -24,10 +25,18 @@ import java.util.List;
  * that an owner whose view has reached the index at which it became owner knows every reservation
  * that was ever answered, and no late command of a former owner changes them.
  */
-final class ReservationCommands {
+public final class ReservationCommands {
     private ReservationCommands() {}
 
     static Result change(Step step, VolumeCommand.ChangeReservations command) {
+        return change(step, command, result ->
+                Shares.hasRoom(step, BoundedCollection.REGISTRATIONS, result.state())
+                        ? result.with(withBoundedNotices(result.state(), command.volume()))
+                        : step.applied(step.state(), ReservationVerdict.NO_ROOM.code()));
+    }
+
+    /** As above, with the function that bounds a project's registrations and all notices. */
+    public static Result change(Step step, VolumeCommand.ChangeReservations command, UnaryOperator<Result> bound) {
         ControlState state = step.state();
         VolumeRecord volume = step.volume(command.volume(), command.expectedAccessEpoch());
         List<Integer> targetPorts =
@@ -45,13 +54,7 @@ final class ReservationCommands {
                 after.equals(volume.reservations())
                         ? state
                         : state.withVolume(volume.withReservations(after));
-        if (step.isVersion3()) {
-            if (!Shares.hasRoom(step, BoundedCollection.REGISTRATIONS, next)) {
-                return step.applied(state, ReservationVerdict.NO_ROOM.code());
-            }
-            next = withBoundedNotices(next, volume.id());
-        }
-        return step.applied(next, result.verdict().code());
+        return bound.apply(step.applied(next, result.verdict().code()));
     }
 
     /** An SPC-2 reservation ends with its session, at the latest with the ingress process. */
