@@ -58,6 +58,7 @@ public final class StaleViews {
         var change = new StateChange(step.state(), after);
         SortedSet<VolumeId> volumes = new TreeSet<>(change.remapped());
         volumes.addAll(rule.withOtherAvailability());
+ rule.assumeViewsOfFenced();
         for (String initiator : rule.withOtherIdentity()) {
             rule.book.viewersOf(initiator).values().forEach(each -> volumes.addAll(each.volumes()));
             rule.checkLuns(initiator);
@@ -136,6 +137,18 @@ public final class StaleViews {
                 SortedMaps.changedKeys(before.mirrors().byVolume(), after.mirrors().byVolume());
         volumes.addAll(SortedMaps.changedKeys(before.recovery().held(), after.recovery().held()));
         return volumes;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an unchanged component is the same instance
+    private void assumeViewsOfFenced() {
+        SortedSet<String> former = before.mappingBook().fencedHosts();
+        if (former != book.fencedHosts()) {
+            for (String host : book.fencedHosts()) {
+                if (!former.contains(host)) {
+                    book = AssumedViews.withUnknownViews(book, host, HostView.begun(index, false));
+                }
+            }
+        }
     }
 
     /** The initiators that were fenced or unfenced, or belong to another host now. */
@@ -280,7 +293,7 @@ public final class StaleViews {
         for (ViewerId id : viewers) {
             Viewer viewer = book.viewer(id);
             HostView view = view(id, volume);
-            if (policy == ViewPolicy.KEEP_OUT) {
+            if (policy == ViewPolicy.KEEP_OUT && !id.equals(AssumedViews.UNKNOWN_HOST)) {
                 viewer = viewer.withView(volume, view.cutOffAt(index).withStatus(Status.KEPT_OUT));
             } else if (viewer.isConnected()
                     && HostAccess.isOffered(after, id.initiator(), volume)) {

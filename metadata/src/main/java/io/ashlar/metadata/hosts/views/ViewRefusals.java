@@ -59,6 +59,9 @@ public final class ViewRefusals {
 
     /** What makes a host drop the view of a volume that it has lost. */
     public static String cleanUp(ViewerId id, Viewer viewer) {
+        if (id.equals(AssumedViews.UNKNOWN_HOST)) {
+            return "make sure that each host which used the volume before 'upgrade finalize' has unmounted it or was restarted";
+        }
         if (id.isProgram()) {
             return viewer.isConnected()
                     ? "stop the VM or program that has it open"
