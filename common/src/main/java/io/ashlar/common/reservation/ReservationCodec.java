@@ -129,6 +129,17 @@ public final class ReservationCodec {
         return new Reservation(type, type.isAllRegistrants() ? null : readNexus(in));
     }
 
+    /** Whether {@link #readChange} would accept the change. */
+    public static boolean isWithinLimits(ReservationChange change) {
+        ByteBuf bytes = Unpooled.buffer();
+        try {
+            writeChange(bytes, change);
+            return readChange(bytes).equals(change);
+        } catch (IllegalArgumentException | WireFormatException _) {
+            return false;
+        }
+    }
+
     public static void writeChange(ByteBuf out, ReservationChange change) {
         ReservationChangeVariants.write(out, change);
     }
@@ -154,17 +165,6 @@ public final class ReservationCodec {
                 @Tag(code = 11, type = ReservationChange.Protect.class),
                 @Tag(code = 12, type = ReservationChange.Unprotect.class)
             })
-    /** Whether {@link #readChange} would accept the change. */
-    public static boolean isWithinLimits(ReservationChange change) {
-        ByteBuf bytes = Unpooled.buffer();
-        try {
-            writeChange(bytes, change);
-            return readChange(bytes).equals(change);
-        } catch (IllegalArgumentException | WireFormatException _) {
-            return false;
-        }
-    }
-
     public static ReservationChange readChange(ByteBuf in) {
         return ReservationChangeVariants.read(Wire.readByte(in), in);
     }
