@@ -1,5 +1,6 @@
 package io.ashlar.node.startup;
 
+import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -33,7 +34,10 @@ final class NativeHeapTest {
         assertThat(residentShare(12, Map.of("MALLOC_TRIM_THRESHOLD_", "1048576"))).isLessThan(0.25);
     }
 
-    /** The share that stays resident after each thread has freed a buffer of this size. */
+    /**
+     * The share of a freed buffer that stays resident, in the median thread. In a single arena, an
+     * allocation of the JVM may lie above the buffer, and then no threshold releases it.
+     */
     private double residentShare(long mebibytes, Map<String, String> environment) throws Exception {
         long bytes = mebibytes << 20;
         Path output = directory.resolve("output");
@@ -41,7 +45,7 @@ final class NativeHeapTest {
                 new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "--enable-native-access=ALL-UNNAMED",
-                        "-XX:TieredStopAtLevel=1",
+                        "-Xint", // a thread allocates the tasks for the compiler in its own arena
                         "-cp",
                         System.getProperty("java.class.path"),
                         Allocations.class.getName(),
@@ -55,10 +59,10 @@ final class NativeHeapTest {
         } finally {
             process.destroyForcibly();
         }
-        return Double.parseDouble(Files.readAllLines(output).getLast()) / THREADS / bytes;
+        return Double.parseDouble(Files.readAllLines(output).getLast()) / bytes;
     }
 
-    /** Prints the growth of its resident memory in bytes. */
+    /** Prints the median growth of its resident memory per thread, in bytes. */
     static final class Allocations {
         private Allocations() {}
 
@@ -66,13 +70,14 @@ final class NativeHeapTest {
             long bytes = Long.parseLong(arguments[0]);
             NativeHeap.limitFreeMemory();
             allocateAndFree(bytes);
-            long before = residentBytes();
-            try (var threads = Executors.newFixedThreadPool(THREADS)) {
+            long[] growth = new long[THREADS];
+ try (var threads = Executors.newFixedThreadPool(THREADS)) {
                 for (int i = 0; i < THREADS; i++) {
-                    threads.submit(() -> allocateAndFree(bytes)).get();
-                }
-                System.out.println(residentBytes() - before);
-            }
+                    long before = residentBytes();
+ threads.submit(() -> allocateAndFree(bytes)).get();
+ growth[i] = residentBytes() - before; } }
+ Arrays.sort(growth);
+ System.out.println(growth[THREADS / 2]);
         }
 
         private static void allocateAndFree(long bytes) {
