@@ -1,5 +1,7 @@
 package io.ashlar.control.cluster;
 
+import java.util.ArrayList;
+import java.util.List;
 import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.core.ChangeRequest;
@@ -63,16 +65,16 @@ public record NodeOperations(
                     "no setting is given", "give 'weight', 'failureDomain' or 'site'");
         }
         NodeRecord node = Lookup.node(control.current(), text);
-        if (setsShare) {
-            control.submit(
+        List<Command> commands = new ArrayList<>();
+ if (setsShare) { commands.add(
                     new ClusterCommand.SetNode(
                             node.id(),
                             weight == null ? OptionalInt.empty() : OptionalInt.of(weight),
                             Optional.ofNullable(settings.failureDomain())));
         }
         if (settings.site() != null) {
-            control.submit(new ClusterCommand.SetNodeSite(node.id(), settings.site()));
-        }
+            commands.add(new ClusterCommand.SetNodeSite(node.id(), settings.site())); }
+ control.submitAll(commands);
         return cluster.node(text);
     }
 

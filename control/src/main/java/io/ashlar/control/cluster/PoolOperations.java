@@ -130,8 +130,7 @@ public record PoolOperations(
                             Objects.requireNonNullElse(wanted.replicas(), present.replicas()),
                             code);
         }
-        control.checkProtection(ordered);
-        ordered.forEach(control::submit);
+        control.submitAll(ordered);
         return named(control.current(), name);
     }
 

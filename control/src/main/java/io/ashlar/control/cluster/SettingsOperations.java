@@ -1,5 +1,7 @@
 package io.ashlar.control.cluster;
 
+import io.ashlar.metadata.model.Command;
+import java.util.ArrayList;
 import io.ashlar.api.Schemas;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
@@ -54,34 +56,23 @@ public record SettingsOperations(ControlAccess control) {
         if (problem != null) {
             throw ControlException.invalid(problem);
         }
-        var change = new JobCommand.ChangeSettings(present, wanted);
-        control.checkProtection(List.of(change));
-        FailoverMode failover =
-                request.failover() == null
-                        ? state.administration().failover()
-                        : failover(request.failover());
-        boolean setsFailover = failover != state.administration().failover();
-        if (setsFailover) {
-            control.submit(new ClusterCommand.SetFailover(failover));
+        List<Command> commands = new ArrayList<>();
+        if (request.failover() != null && failover(request.failover()) != state.administration().failover()) {
+            commands.add(new ClusterCommand.SetFailover(failover(request.failover())));
         }
-        int voters = Objects.requireNonNullElse(request.voters(), state.administration().voters());
-        boolean setsVoters = voters != state.administration().voters();
-        if (setsVoters) {
-            control.submit(new ClusterCommand.SetVoters(voters));
+        if (request.voters() instanceof Integer voters && voters != state.administration().voters()) {
+            commands.add(new ClusterCommand.SetVoters(voters));
         }
-        String site = request.preferredSite();
-        boolean setsSite = site != null && !site.equals(state.sites().preferred());
-        if (setsSite) {
-            control.submit(new ClusterCommand.PreferSite(Objects.requireNonNull(site)));
+        if (request.preferredSite() instanceof String site && !site.equals(state.sites().preferred())) {
+            commands.add(new ClusterCommand.PreferSite(site));
         }
-        String name = request.name();
-        boolean setsName = name != null && !name.equals(state.administration().clusterName());
-        if (setsName) {
-            control.submit(new ClusterCommand.NameCluster(Objects.requireNonNull(name)));
+        if (request.name() instanceof String name && !name.equals(state.administration().clusterName())) {
+            commands.add(new ClusterCommand.NameCluster(name));
         }
-        if (!(setsVoters || setsSite || setsFailover || setsName) || !wanted.equals(present)) {
-            control.submit(change);
+        if (commands.isEmpty() || !wanted.equals(present)) {
+            commands.add(new JobCommand.ChangeSettings(present, wanted));
         }
+        control.submitAll(commands);
         return view(control.newest());
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.control.core;
 
+import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.failover.FailoverTimers;
@@ -136,6 +137,16 @@ public final class ControlAccess {
         return applied;
     }
 
+    /** Submits the settings of one request. From format version 6 on, all apply or none. */
+    public void submitAll(List<? extends Command> commands) {
+        if (commands.size() > 1 && client.state().versions().isFormat6()) {
+            submit(new ClusterCommand.Batch(List.copyOf(commands)));
+        } else {
+            checkProtection(commands);
+            commands.forEach(this::submit);
+        }
+    }
+
     /** Throws the {@link ControlException} that {@link #submit} would, and changes nothing. */
     public void check(Command command) {
         ControlState state = unfiltered();
@@ -187,14 +198,13 @@ public final class ControlAccess {
                 client.state().versions().isFormat6()
                         ? VIEW_POLICY.orElse(ViewPolicy.REFUSE)
                         : ViewPolicy.REFUSE;
-        return change -> {
-            Command command =
+        UnaryOperator<Command> each = change -> { Command command =
                     policy == ViewPolicy.REFUSE
                             ? change
                             : new HostCommand.WithViewPolicy(policy, change);
             Command kept = keepsMappings ? new HostCommand.KeepMappings(command) : command;
-            return project.isEmpty() ? kept : new ProjectCommand.InProject(project, kept);
-        };
+            return project.isEmpty() ? kept : new ProjectCommand.InProject(project, kept); };
+        return change -> change instanceof ClusterCommand.Batch(var parts) ? new ClusterCommand.Batch(parts.stream().map(each).toList()) : each.apply(change);
     }
 
     private Outcome.Applied send(Command command) {

@@ -1,5 +1,6 @@
 package io.ashlar.control.core;
 
+import java.util.Collections;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.access.Role;
 import io.ashlar.metadata.backups.BackupCommand;
@@ -23,7 +24,8 @@ final class RequiredRole {
 
     static Role of(ControlState state, Command command) {
         return switch (command) {
-            case JobCommand.StartJob start -> of(start.kind());
+            case ClusterCommand.Batch(var changes) -> Collections.max(changes.stream().map(each -> of(state, each)).toList());
+ case JobCommand.StartJob start -> of(start.kind());
             case JobCommand.ChangeJob change -> {
                 JobRecord job = state.jobs().all().get(change.job());
                 // A job that this view lacks may exist when the command is applied.

@@ -76,14 +76,22 @@ public record MirrorCommands(ControlAccess control, Barriers barriers, VolumeOpe
 
     /** The same for the changes of one request. */
     void check(Mirror mirror, List<MirrorChange> changes) {
-        var commands =
-                changes.stream()
+        var commands = unconditional(mirror, changes);
+        control.checkProtection(commands);
+        commands.forEach(control::check);
+    }
+
+    /** Submits the changes of one request, which need no barrier. */
+    void submitAll(Mirror mirror, List<MirrorChange> changes) {
+        control.submitAll(unconditional(mirror, changes));
+    }
+
+    private static List<MirrorCommand.ChangeMirror> unconditional(Mirror mirror, List<MirrorChange> changes) {
+        return                 changes.stream()
                         .map(change ->
                                 new MirrorCommand.ChangeMirror(
                                         mirror.id(), 0, Collections.emptySortedMap(), change))
                         .toList();
-        control.checkProtection(commands);
-        commands.forEach(control::check);
     }
 
     /** The command that creates the copy of a peer's volume. */

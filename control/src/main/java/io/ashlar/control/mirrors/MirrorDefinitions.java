@@ -121,7 +121,7 @@ record MirrorDefinitions(ControlAccess control, MirrorServices services) {
                             true,
                             true));
         }
-        changes.forEach(change -> services.commands().submit(mirror, 0, change));
+        services.commands().submitAll(mirror, changes);
     }
 
     /** Only the destination moves its copies, so a source can only name the pool that they have. */

@@ -103,6 +103,20 @@ class ClusterApiTest extends ApiFixture {
         failure(send("PATCH", "/v1/settings", "{\"copyBytesPerSecondMin\": 1}"), 400);
     }
 
+    @Test
+    void aRequestForSeveralSettingsChangesAllOrNone() {
+        int before = metadata.submitted.size();
+        failure(send("PATCH", "/v1/settings", "{\"failover\": \"fast\", \"voters\": 4}"), 400);
+        assertThat(get("/v1/settings", Schemas.Settings.class).failover()).isEqualTo("auto");
+        assertThat(metadata.submitted).hasSize(before + 1);
+
+        succeed("PATCH", "settings", "{'failover': 'fast', 'name': 'north', 'awaySeconds': 120}");
+        assertThat(get("/v1/settings", Schemas.Settings.class))
+                .extracting(Schemas.Settings::failover, Schemas.Settings::name, Schemas.Settings::awaySeconds)
+                .containsExactly("fast", "north", 120L);
+        assertThat(metadata.submitted).hasSize(before + 2);
+    }
+
     /** Protects what people look at first: health follows from who is up. */
     @Test
     void statusTellsHealthAndItsReasons() {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * @param mutes of health conditions, some of which may have expired
  * @param voters how many nodes should vote in Raft, or {@link #VOTERS_AUTO}
  * @param displacedAudit older entries that another project's requests have pushed out of {@code
- *     audit}, in order; empty before format version 3
+ *     audit}, in order
  * @param failover the setting of the failover timers
  * @param clusterName empty if it has none
  */

@@ -7,7 +7,7 @@ package io.ashlar.metadata.access;
  * @param createdMillis since 1970
  * @param expiresMillis since 1970; 0 if it does not expire
  * @param creator the name of the token that created it, such as {@code root@node1} for a local one;
- *     empty if it was created before format version 2
+ *     empty if that is unknown
  */
 public record ApiToken(
         String name,

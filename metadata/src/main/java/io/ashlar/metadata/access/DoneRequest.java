@@ -11,7 +11,7 @@ import java.util.List;
  * @param values the results of its commands, in order
  * @param status its HTTP status; 0 until that is known
  * @param answer the response body; empty if there was none, or if it is too long to keep
- * @param project of its token; empty for none, and before format version 3
+ * @param project of its token; empty for none
  */
 public record DoneRequest(
         long index, long digest, List<Long> values, int status, String answer, String project) {

@@ -55,7 +55,7 @@ public record BackupPolicy(
             long verifySeconds,
             BackupSelection selection)
             implements BackupPolicySettingsBuilder.With {
-        /** Creates settings with only the fields of format version 2. */
+        /** Creates settings without a selection. */
         public Settings(
                 String repository,
                 long everySeconds,

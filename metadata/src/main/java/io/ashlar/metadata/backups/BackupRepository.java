@@ -21,7 +21,7 @@ public record BackupRepository(
         Sealed secrets,
         Options options) {
     /**
-     * Anything but {@link #NONE} needs format version 3.
+     * How the repository is accessed.
      *
      * @param usesCredentialChain whether each node finds credentials in its own environment
      * @param usesVirtualHost whether the bucket is a part of the endpoint's host name
@@ -37,7 +37,7 @@ public record BackupRepository(
         public static final Options NONE = new Options(false, false, false, 0, 0);
     }
 
-    /** Format version 3 refuses any other repository. */
+    /** The state machine refuses any other repository. */
     public boolean isWithinLimits() {
         return Stream.of(url, endpoint, region, accessKeyId)
                         .allMatch(text -> text.length() <= Limits.BACKUP_ADDRESS_MAX)

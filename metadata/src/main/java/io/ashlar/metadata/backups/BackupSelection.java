@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which volumes a policy covers besides those that it names, and what has become of the named ones.
- * Anything but {@link #NONE} needs format version 3.
  *
  * @param labels each {@code KEY} or {@code KEY=VALUE}; a selected volume has all of them
  * @param project that a selected volume is in; empty for any

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param error of the last attempt; empty after a success
  * @param damagedRuns retained backups that cannot be restored completely
  * @param repositoryBytes what the series occupies
- * @param ledger anything but {@link Ledger#NONE} needs format version 3
+ * @param ledger what the repository is known to have or lack
  */
 @RecordBuilder
 public record BackupStatus(
@@ -49,7 +49,7 @@ public record BackupStatus(
      * @param unreadable which data the newest backup lacks, because the cluster could not read it
      * @param isDeletionDenied whether the repository has refused the last pruning
      * @param extraMillis under the cluster lock, when the recent backups ended that were not the
-     *     first of their period; needs format version 4
+     *     first of their period
      */
     public record Ledger(
             SortedSet<Long> retainedRuns,
@@ -125,7 +125,7 @@ public record BackupStatus(
                 .toString();
     }
 
-    /** Format version 3 refuses any other status. */
+    /** The state machine refuses any other status. */
     public boolean isWithinLimits() {
         List<BackupRun> runs = Stream.concat(running.stream(), last.stream()).toList();
         return Stream.of(damagedRuns, ledger.retainedRuns, ledger.lostBackups, ledger.extraMillis)

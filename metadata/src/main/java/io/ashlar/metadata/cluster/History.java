@@ -16,7 +16,7 @@ import java.util.TreeSet;
  *     registers again
  * @param restored the processes that have started with a disk that lacked committed entries; the
  *     newest of each node
- * @param highestRemovedId of the nodes that were removed under format version 4 or later, or 0
+ * @param highestRemovedId of the nodes that were removed since that is recorded, or 0
  */
 public record History(
         List<Timeline.Segment> segments,

@@ -101,7 +101,7 @@ public record NodeRecord(
         return adminState == AdminState.ACTIVE && !isWitness();
     }
 
-    /** Empty until the node has reported it, which needs format version 3. */
+    /** Empty until the node has reported it. */
     public Optional<DeviceClass> classOf(DeviceId device) {
         return Optional.ofNullable(settings.classes().get(device))
                 .or(() -> Optional.ofNullable(traits.classes().get(device)));
@@ -187,7 +187,7 @@ public record NodeRecord(
      * @param weight 0 for the capacity of its devices
      * @param failureDomain empty for the one in its configuration
      * @param heir while it drains: the successor that takes its replicas and its vote
-     * @param drainingDevices may include devices that are absent; empty before format version 2
+     * @param drainingDevices may include devices that are absent
      * @param site empty for the one in its configuration
      * @param classes of those devices whose reported class does not apply
      */
@@ -207,7 +207,7 @@ public record NodeRecord(
             classes = Collections.unmodifiableSortedMap(new TreeMap<>(classes));
         }
 
-        /** Creates the settings of format version 1. */
+        /** Without a site and settings of devices. */
         public Settings(int weight, String failureDomain, Optional<NodeId> heir) {
             this(weight, failureDomain, heir, new TreeSet<>(), "", new TreeMap<>());
         }
@@ -236,7 +236,7 @@ public record NodeRecord(
      * @param raft for the consensus engine
      * @param api for administration
      * @param nvmePortals for hosts with NVMe/TCP; empty if it serves none
-     * @param nvmeRdmaPortals for hosts with NVMe over RDMA; empty before format version 2, and not
+     * @param nvmeRdmaPortals for hosts with NVMe over RDMA; not
      *     part of a registration
      */
     public record Addresses(

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a node reports about itself from format version 3 on.
+ * What a node reports about itself.
  *
  * @param isWitness whether it only votes, and has no devices and no portals
  * @param site by its configuration; empty for none

@@ -24,7 +24,7 @@ import java.util.TreeSet;
  *     only under the targets under which it began, since a node that is not a target drops its
  *     replica
  * @param index the log index of the command that made this configuration
- * @param restarts none before format version 4
+ * @param restarts where the log continued after restarts
  */
 @RecordBuilder
 public record PgConfig(

@@ -15,7 +15,7 @@ import java.util.OptionalLong;
  *     writes
  * @param points the oldest first
  * @param sources the processes with whose logs the group last restarted, until its volumes are
- *     held; from format version 5 on
+ *     held
  * @param absent the members that this restart left out
  */
 public record RestartPoints(

@@ -7,7 +7,7 @@ import java.util.List;
  * histories"). Raft's terms and indexes cannot: a voter that was restored from an earlier image
  * lets another leader reuse them.
  *
- * @param segments the newest ones, oldest first; none before format version 4
+ * @param segments the newest ones, oldest first
  * @param index of the last command
  */
 public record Timeline(List<Segment> segments, long index) {
@@ -55,7 +55,7 @@ public record Timeline(List<Segment> segments, long index) {
         return continuesBeside(own, other, theirs) || other.continuesBeside(theirs, this, own);
     }
 
-    /** Whether this is still before format version 4 at an index where the other was not. */
+    /** Whether this has not begun at an index where the other had. */
     private boolean lacksStartOf(Timeline other) {
         return !other.segments.isEmpty() && other.segments.getFirst().start <= index;
     }

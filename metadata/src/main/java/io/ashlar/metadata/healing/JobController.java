@@ -189,7 +189,7 @@ final class JobController {
     }
 
     /**
-     * Cancels a paused job that has become obsolete. From format version 3 on, the state machine
+     * Cancels a paused job that has become obsolete. The state machine
      * ends the jobs of a deleted volume itself.
      */
     private void cancelIfObsolete(JobRecord job) {

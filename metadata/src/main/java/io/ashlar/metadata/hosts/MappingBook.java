@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What format version 2 adds to hosts and their mappings. Immutable.
+ * The options of mappings, and what is known about the devices of hosts. Immutable.
  *
  * @param modes of the mappings that do not have the default mode, including those that a trashed
  *     volume gets back when it is restored

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  *
  * @param nextId the next job id
  * @param all by id
- * @param scrubs the progress of scheduled scrubs; empty before format version 2
+ * @param scrubs the progress of scheduled scrubs
  */
 public record JobBoard(
         long nextId, SortedMap<Long, JobRecord> all, SortedMap<PgId, ScrubMark> scrubs) {

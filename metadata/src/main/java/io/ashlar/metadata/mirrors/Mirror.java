@@ -167,7 +167,7 @@ public record Mirror(
     /** The age of the {@link #recoveryPoint}, or without one, for how long there has been none. */
     public long exposureMillis(long nowMillis) {
         long recorded = extras.observed().noPointSinceMillis();
-        // Format version 2 does not record it.
+        // It is 0 until the worker has observed it.
         long since =
                 recorded != 0
                         ? recorded
@@ -186,7 +186,7 @@ public record Mirror(
     public Mirror recovered() {
         Draft next = new Draft(this);
         next.isRecovered = role != Role.SOURCE;
-        // Only format version 3 has attributes.
+        // A point that an old release has taken has no attributes.
         if (role == Role.DEMOTED && !extras.attributes().isEmpty()) {
             next.extras.waiting.addAll(unconfirmedVolumes());
         }

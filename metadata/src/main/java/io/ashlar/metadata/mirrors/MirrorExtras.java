@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * The state of a {@link Mirror} that is new in format version 3. It is {@link #NONE} before that.
+ * The state of a {@link Mirror} besides its points and its transfer.
  *
  * @param attributes of the volumes at the newest point; empty if its source has recorded none
  * @param requested the points that operators have asked for, until they or later ones have arrived

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * What a {@link Mirror.Transfer} carries besides data, from format version 3 on.
+ * What a {@link Mirror.Transfer} carries besides data.
  *
  * @param attributes to apply with the point; empty if the source has recorded none
  * @param snapshot present if the transfer is of this snapshot of one volume, and not of the point

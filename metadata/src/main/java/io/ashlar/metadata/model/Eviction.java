@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Chooses what a full history drops from format version 3 on, so that one project's activity cannot
+ * Chooses what a full history drops, so that one project's activity cannot
  * displace the entries of others: the audit log, the idempotency keys and the ended jobs.
  */
 public final class Eviction {

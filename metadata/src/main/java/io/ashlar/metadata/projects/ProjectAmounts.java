@@ -19,7 +19,7 @@ public record ProjectAmounts(
 
     public static final ProjectAmounts ZERO = new ProjectAmounts(0, 0, 0, 0, 0, 0);
 
-    /** Creates amounts with only the quotas of format version 2. */
+    /** Creates amounts with unlimited snapshot bytes and lock duration. */
     public ProjectAmounts(long bytes, long volumes, long snapshots, long hosts) {
         this(bytes, volumes, snapshots, hosts, UNLIMITED, UNLIMITED);
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which settings on projects' objects are the project's own, and which an administrator's (ADR 36).
- * Empty before format version 3. A QoS limit, protection or fence that is not listed is an
+ * A QoS limit, protection or fence that is not listed is an
  * administrator's; a schedule or job that is not listed is the project's.
  *
  * @param qosCeilings the administrator's limits, possibly none, of each volume whose project has

@@ -112,7 +112,7 @@ public sealed interface SnapshotCommand extends Command {
     /**
      * Creates a volume or snapshots with labels, atomically. The result is that of the creation.
      *
-     * @param creation a command of format version 1 that creates an empty volume, or {@link
+     * @param creation a command that creates an empty volume, or {@link
      *     TakeSnapshots}
      */
     record CreateLabeled(Command creation, SortedMap<String, String> labels)

@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param doneMillis the last scheduled time that was handled
  * @param lockSeconds how long each of its snapshots is locked; anything but 0 needs format version
  *     3
- * @param formerNames of its volumes that were deleted or renamed since it was last set; empty
- *     before format version 5
+ * @param formerNames of its volumes that were deleted or renamed since it was last set
  */
 @RecordBuilder
 public record SnapshotSchedule(

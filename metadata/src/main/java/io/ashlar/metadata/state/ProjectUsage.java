@@ -14,7 +14,7 @@ import java.util.function.ToLongFunction;
  * @param live everything outside the trash
  * @param trashed the volumes in the trash, with their snapshots, and deleted volumes whose data
  *     other volumes or snapshots still use
- * @param ancestors from format version 3 on, the deleted volumes that only clones still use; they
+ * @param ancestors the deleted volumes that only clones still use; they
  *     are not in {@code trashed} then
  */
 public record ProjectUsage(ProjectAmounts live, ProjectAmounts trashed, ProjectAmounts ancestors) {

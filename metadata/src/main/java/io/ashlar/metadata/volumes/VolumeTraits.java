@@ -66,7 +66,7 @@ public record VolumeTraits(
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
 
-    /** With only the attributes of format version 1. */
+    /** Without an origin, and not deleted. */
     public VolumeTraits(
             SortedMap<String, String> labels, Optional<Trashed> trashed, Durability durability) {
         this(labels, trashed, durability, Optional.empty(), false);

@@ -16,7 +16,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * From format version 3 on, a policy remembers the names of its volumes that are deleted or
+ * A policy remembers the names of its volumes that are deleted or
  * renamed, and adds back a volume that is restored under such a name.
  */
 public final class BackupMembership {

@@ -9,7 +9,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ProjectView;
 import io.ashlar.metadata.volumes.VolumeRecord;
 
-/** Ends jobs together with their volume, from format version 3 on. */
+/** Ends jobs together with their volume. */
 public final class VolumeJobs {
     public static final String DELETED = "the volume was deleted";
 

@@ -34,7 +34,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Runs the schedules that lock their snapshots, and keeps room for them, from format version 4 on.
+ * Runs the schedules that lock their snapshots, and keeps room for them.
  */
 public final class LockingSchedules {
     /** The most snapshot slots of a volume that are reserved under the cluster lock. */

@@ -26,7 +26,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a project from removing or loosening an administrator's settings, from format version 3 on;
+ * Keeps a project from removing or loosening an administrator's settings;
  * see {@link SettingOwners}.
  */
 public final class SettingRules {

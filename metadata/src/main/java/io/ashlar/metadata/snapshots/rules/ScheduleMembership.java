@@ -15,7 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * From format version 5 on, a schedule remembers the names of its volumes that are deleted or
+ * A schedule remembers the names of its volumes that are deleted or
  * renamed, and adds a volume that is restored from a backup under such a name.
  */
 public final class ScheduleMembership {

@@ -64,7 +64,7 @@ public final class VolumeRules {
         };
     }
 
-    /** Each option is a separate step, since format version 2 checks the constraints after each. */
+    /** Each option is a separate step, on which the replay of old logs depends. */
     static Result create(Step step, VolumeCommand.CreateVolume command) {
         if (!command.labels().isEmpty()) {
             return LabelRules.labelCreated(
