@@ -1,5 +1,6 @@
 package io.ashlar.cli;
 
+import io.ashlar.metadata.wire.proto.Format5Proto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -45,8 +46,8 @@ final class FormatInventory {
     /** The classes whose constants are codes, offsets and limits of a format. */
     private static final Pattern CODECS =
             Pattern.compile(
-                    "io\\.ashlar\\.(\\w+\\.wire\\..*|.*\\.("
-                            + "Limits|ReservationCodec|PeerQueries|StateFile|LearnState"
+                    "io\\.ashlar\\.(\\w+\\.(wire|legacy\\.formats)\\..*|.*\\.("
+                            + "Limits|SessionImage|ReservationCodec|PeerQueries|StateFile|LearnState"
                             + "|PeerFrame|Hello|HelloAck|HelloRefused|LinkSignal"
                             + "|DeviceIdentity|Superblock|JournalRecord|SyncMarker|PageMap|FlushStamp"
                             + "|Keys|BlockRecord|Unit|GroupRecords|ChangeRecords|Seal|StripeMapCodec))");
@@ -74,6 +75,7 @@ final class FormatInventory {
         List.of(Outcome.class, ControlState.class, StateExport.class, Survey.class)
                 .forEach(this::addType);
         Proto.getDescriptor().getMessageTypes().forEach(this::addMessage);
+Format5Proto.getDescriptor().getMessageTypes().forEach(this::addMessage);
         var importer =
                 new ClassFileImporter()
                         .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS);

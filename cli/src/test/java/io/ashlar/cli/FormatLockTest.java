@@ -64,35 +64,20 @@ class FormatLockTest {
 
     @Test
     void laterCommandsAndMessagesNameTheirVersion() throws IOException {
-        List<String> baseline = Files.readAllLines(fileOf(FormatVersion.BASELINE));
-        List<String> second = Files.readAllLines(fileOf(2));
-        List<String> third = Files.readAllLines(fileOf(3));
-        List<String> fourth = Files.readAllLines(fileOf(4));
-        List<String> fifth = Files.readAllLines(fileOf(5));
-        List<String> sixth = Files.readAllLines(fileOf(6));
+        List<String> newest = Files.readAllLines(fileOf(FormatVersion.NEWEST.number()));
         inventory
                 .records()
                 .forEach((line, record) -> {
-                    boolean isCommand = Command.class.isAssignableFrom(record);
-                    if (Command.Version6.class.isAssignableFrom(record)) {
-                        assertThat(sixth).as("the commands of version 6" + HELP).contains(line);
-                    } else if (Command.Version5.class.isAssignableFrom(record)) {
-                        assertThat(fifth).as("the commands of version 5" + HELP).contains(line);
-                    } else if (Command.Version4.class.isAssignableFrom(record)) {
-                        assertThat(fourth).as("the commands of version 4" + HELP).contains(line);
-                    } else if (Command.Version3.class.isAssignableFrom(record)) {
-                        assertThat(third).as("the commands of version 3" + HELP).contains(line);
-                    } else if (Command.Version2.class.isAssignableFrom(record)) {
-                        assertThat(second).as("the commands of version 2" + HELP).contains(line);
-                    } else if (isCommand
-                            ? !baseline.contains(line)
-                            : PeerMessage.class.isAssignableFrom(record) && sixth.contains(line)) {
-                        Class<?> general = isCommand ? Command.class : PeerMessage.class;
+                    if (Command.class.isAssignableFrom(record)) {
+                        assertThat(Command.Version6.class.isAssignableFrom(record))
+                                .as("whether " + line + " implements Version6" + HELP)
+                                .isEqualTo(newest.contains(line));
+                    } else if (PeerMessage.class.isAssignableFrom(record) && newest.contains(line)) {
                         assertThat(record.getMethods())
                                 .as("the methods of " + line + HELP)
-                                .filteredOn(method -> method.getDeclaringClass() != general)
+                                .filteredOn(method -> method.getDeclaringClass() != PeerMessage.class)
                                 .extracting(Method::getName)
-                                .contains(isCommand ? "formatVersion" : "wireVersion");
+                                .contains("wireVersion");
                     }
                 });
     }

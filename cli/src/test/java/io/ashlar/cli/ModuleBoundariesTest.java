@@ -158,7 +158,7 @@ class ModuleBoundariesTest {
         for (String module : new String[] {"chunkstore", "volume", "iscsi", "nvme"}) {
             privateTo("io.ashlar." + module, "io.ashlar." + module + ".*..").check(ours);
         }
-        for (String inner : new String[] {"ratis", "replica", "submission", "wire"}) {
+        for (String inner : new String[] {"legacy", "ratis", "replica", "submission", "wire"}) {
             privateTo("io.ashlar.metadata", "io.ashlar.metadata." + inner + "..").check(ours);
         }
     }
@@ -177,13 +177,13 @@ class ModuleBoundariesTest {
     void nothingNewUsesALegacyPackage() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.ashlar..legacy")
+                .resideOutsideOfPackage("io.ashlar..legacy..")
                 .and()
                 .haveNameNotMatching(
-                        ".*\\.(CommandFormat|SnapshotCodec|StateExportCodec|IdentityCodec|ProtoFields|RocksDevice|DeviceFormat|History|TokenOperations)")
+                        ".*\\.(EntryCodec|SnapshotCodec|StateExportCodec|ControlStateMachine|RecoveryPlan|RocksDevice|DeviceFormat|History|TokenOperations)")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("io.ashlar..legacy")
+                .resideInAPackage("io.ashlar..legacy..")
                 .check(ours);
     }
 

@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param atSeconds the offset into each period, counted from midnight UTC, Thursday, 1 January 1970
  * @param keep how many of its snapshots each volume keeps
  * @param doneMillis the last scheduled time that was handled
- * @param lockSeconds how long each of its snapshots is locked; anything but 0 needs format version
- *     3
+ * @param lockSeconds how long each of its snapshots is locked; 0 for no lock
  * @param formerNames of its volumes that were deleted or renamed since it was last set
  */
 @RecordBuilder
