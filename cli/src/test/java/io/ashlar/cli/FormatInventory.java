@@ -1,6 +1,5 @@
 package io.ashlar.cli;
 
-import io.ashlar.metadata.wire.proto.Format5Proto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -14,6 +13,7 @@ import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
+import io.ashlar.metadata.wire.proto.Format5Proto;
 import io.ashlar.metadata.wire.proto.Proto;
 import io.ashlar.replication.PeerMessage;
 import java.io.IOException;
@@ -75,7 +75,7 @@ final class FormatInventory {
         List.of(Outcome.class, ControlState.class, StateExport.class, Survey.class)
                 .forEach(this::addType);
         Proto.getDescriptor().getMessageTypes().forEach(this::addMessage);
-Format5Proto.getDescriptor().getMessageTypes().forEach(this::addMessage);
+        Format5Proto.getDescriptor().getMessageTypes().forEach(this::addMessage);
         var importer =
                 new ClassFileImporter()
                         .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS);

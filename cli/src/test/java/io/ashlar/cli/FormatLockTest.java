@@ -72,10 +72,12 @@ class FormatLockTest {
                         assertThat(Command.Version6.class.isAssignableFrom(record))
                                 .as("whether " + line + " implements Version6" + HELP)
                                 .isEqualTo(newest.contains(line));
-                    } else if (PeerMessage.class.isAssignableFrom(record) && newest.contains(line)) {
+                    } else if (PeerMessage.class.isAssignableFrom(record)
+                            && newest.contains(line)) {
                         assertThat(record.getMethods())
                                 .as("the methods of " + line + HELP)
-                                .filteredOn(method -> method.getDeclaringClass() != PeerMessage.class)
+                                .filteredOn(
+                                        method -> method.getDeclaringClass() != PeerMessage.class)
                                 .extracting(Method::getName)
                                 .contains("wireVersion");
                     }

@@ -127,14 +127,19 @@ final class MessageBinding {
                 mapper.adapters(type)
                         .filter(each -> Model.isKind(each.stored(), ElementKind.RECORD))
                         .findFirst();
-        if (field != null && field.isRepeated() && adapter.isEmpty() && !Model.isKind(type, ElementKind.RECORD)) {
+        if (field != null
+                && field.isRepeated()
+                && adapter.isEmpty()
+                && !Model.isKind(type, ElementKind.RECORD)) {
             return bindRepeated(part, claim(field));
         }
         if (field != null && !field.isRepeated()) {
             Optional<Conversion> conversion = mapper.conversion(type, field.type());
             if (conversion.isPresent()) {
                 return bindField(claim(field), conversion.get(), part.value());
-            } } if (adapter.isPresent()) {
+            }
+        }
+        if (adapter.isPresent()) {
             String variable = mapper.newName("stored");
             statements.append(
                     "var %s = %s;\n".formatted(variable, adapter.get().write(part.value())));

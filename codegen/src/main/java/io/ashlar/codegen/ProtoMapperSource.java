@@ -21,7 +21,8 @@ import javax.lang.model.util.Types;
 
 /**
  * The source of {@code ProtoMapper}: two methods for each pair of a type and a message. They call
- * the helpers of the class {@code ProtoFields}, which must be in the package of the base, or else in the same one.
+ * the helpers of the class {@code ProtoFields}, which must be in the package of the base, or else
+ * in the same one.
  */
 final class ProtoMapperSource {
     private static final String CLASS =
@@ -49,6 +50,7 @@ final class ProtoMapperSource {
             """;
 
     private final Types types;
+
     /** The annotated class, and its base. */
     private final List<Element> schemas = new ArrayList<>();
 
@@ -102,7 +104,10 @@ final class ProtoMapperSource {
         if (!idleRules.isEmpty()) {
             throw new Mismatch("these exceptions apply to nothing: %s", idleRules);
         }
-        String helpers = schemas.size() > 1 ? "import " + schemas.getLast().getEnclosingElement() + ".ProtoFields;" : "";
+        String helpers =
+                schemas.size() > 1
+                        ? "import " + schemas.getLast().getEnclosingElement() + ".ProtoFields;"
+                        : "";
         return CLASS.formatted(helpers, methods);
     }
 
@@ -211,10 +216,9 @@ final class ProtoMapperSource {
     List<TypeMirror> cases(TypeMirror union) {
         for (ProtoMapping.Root root : mapping.roots()) {
             if (types.isSameType(Model.classes(root::type).getFirst(), union)) {
-                
+
                 return Model.classes(root::cases).stream()
                         .flatMap(sealed -> Model.cases(sealed).stream())
-                        
                         .toList();
             }
         }
@@ -223,7 +227,8 @@ final class ProtoMapperSource {
 
     /** One attribute of a message's exceptions. */
     Stream<String> rules(TypeMirror message, Function<ProtoMapping.Fields, String[]> attribute) {
-        return schemas.stream().flatMap(schema -> Stream.of(mappingOf(schema).exceptions()))
+        return schemas.stream()
+                .flatMap(schema -> Stream.of(mappingOf(schema).exceptions()))
                 .filter(fields ->
                         Model.classes(fields::of).stream()
                                 .anyMatch(each -> types.isSameType(each, message)))

@@ -14,7 +14,8 @@ import java.lang.annotation.Target;
  *   <li>A component is stored in the field of its name.
  *   <li>A record without such a field is flattened: {@code owner.node} is stored in {@code
  *       owner_node}, or else in {@code node}. A record with one component can stand for it.
- *   <li>An empty {@code Optional}, or null in a {@code Nullable} component, leaves its fields unset.
+ *   <li>An empty {@code Optional}, or null in a {@code Nullable} component, leaves its fields
+ *       unset.
  *   <li>A {@code List} or {@code SortedSet} is a repeated field. A {@code SortedMap} is a repeated
  *       message that begins with the key; a map of maps has a message for each inner entry.
  *   <li>A sealed interface is a {@code oneof}, with a field named like each record.
@@ -43,8 +44,6 @@ public @interface ProtoMapping {
 
         /** If the type is an open interface: the sealed ones whose records make up the oneof. */
         Class<?>[] cases() default {};
-
-        
     }
 
     /** Exceptions for some messages. */

@@ -119,7 +119,9 @@ public final class ControlPlaneRepair {
             throws IOException {
         ByteBuf entry = Unpooled.buffer();
         EntryCodec.write(
-                entry, view.versions(), List.of(new Envelope(UUID.randomUUID(), 1, 1, view.index(), command)));
+                entry,
+                view.versions(),
+                List.of(new Envelope(UUID.randomUUID(), 1, 1, view.index(), command)));
         new RemoteLog(engine(generation)).append(leader, ByteBufUtil.getBytes(entry));
     }
 

@@ -4,7 +4,6 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.common.time.Scheduler;
 import io.ashlar.metadata.cluster.NodeRecord;
-import io.ashlar.metadata.cluster.rules.UpgradeRules;
 import io.ashlar.metadata.engine.ConsensusEngine;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.EngineStatus;
@@ -366,7 +365,7 @@ public final class MetadataServer implements AutoCloseable {
 
         @Override
         public void submit(Command command, Executor executor, Consumer<Outcome> done) {
-submissions.submit(command, executor, done);
+            submissions.submit(command, executor, done);
         }
 
         @Override

@@ -1,6 +1,5 @@
 package io.ashlar.common.reservation;
 
-import io.netty.buffer.Unpooled;
 import io.ashlar.codegen.Variants;
 import io.ashlar.codegen.Variants.Tag;
 import io.ashlar.common.NodeId;
@@ -8,6 +7,7 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

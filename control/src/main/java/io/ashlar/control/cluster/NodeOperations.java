@@ -1,7 +1,5 @@
 package io.ashlar.control.cluster;
 
-import java.util.ArrayList;
-import java.util.List;
 import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.core.ChangeRequest;
@@ -14,6 +12,8 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.NodeRecord.AdminState;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.state.ControlState;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionException;
@@ -66,15 +66,17 @@ public record NodeOperations(
         }
         NodeRecord node = Lookup.node(control.current(), text);
         List<Command> commands = new ArrayList<>();
- if (setsShare) { commands.add(
+        if (setsShare) {
+            commands.add(
                     new ClusterCommand.SetNode(
                             node.id(),
                             weight == null ? OptionalInt.empty() : OptionalInt.of(weight),
                             Optional.ofNullable(settings.failureDomain())));
         }
         if (settings.site() != null) {
-            commands.add(new ClusterCommand.SetNodeSite(node.id(), settings.site())); }
- control.submitAll(commands);
+            commands.add(new ClusterCommand.SetNodeSite(node.id(), settings.site()));
+        }
+        control.submitAll(commands);
         return cluster.node(text);
     }
 

@@ -1,7 +1,5 @@
 package io.ashlar.control.cluster;
 
-import io.ashlar.metadata.model.Command;
-import java.util.ArrayList;
 import io.ashlar.api.Schemas;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
@@ -10,10 +8,12 @@ import io.ashlar.control.views.LayoutViews;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.FailoverMode;
 import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.state.ControlState;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
@@ -57,16 +57,20 @@ public record SettingsOperations(ControlAccess control) {
             throw ControlException.invalid(problem);
         }
         List<Command> commands = new ArrayList<>();
-        if (request.failover() != null && failover(request.failover()) != state.administration().failover()) {
+        if (request.failover() != null
+                && failover(request.failover()) != state.administration().failover()) {
             commands.add(new ClusterCommand.SetFailover(failover(request.failover())));
         }
-        if (request.voters() instanceof Integer voters && voters != state.administration().voters()) {
+        if (request.voters() instanceof Integer voters
+                && voters != state.administration().voters()) {
             commands.add(new ClusterCommand.SetVoters(voters));
         }
-        if (request.preferredSite() instanceof String site && !site.equals(state.sites().preferred())) {
+        if (request.preferredSite() instanceof String site
+                && !site.equals(state.sites().preferred())) {
             commands.add(new ClusterCommand.PreferSite(site));
         }
-        if (request.name() instanceof String name && !name.equals(state.administration().clusterName())) {
+        if (request.name() instanceof String name
+                && !name.equals(state.administration().clusterName())) {
             commands.add(new ClusterCommand.NameCluster(name));
         }
         if (commands.isEmpty() || !wanted.equals(present)) {

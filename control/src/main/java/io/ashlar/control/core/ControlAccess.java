@@ -1,8 +1,8 @@
 package io.ashlar.control.core;
 
-import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.hosts.ViewPolicy;
@@ -198,13 +198,19 @@ public final class ControlAccess {
                 client.state().versions().isFormat6()
                         ? VIEW_POLICY.orElse(ViewPolicy.REFUSE)
                         : ViewPolicy.REFUSE;
-        UnaryOperator<Command> each = change -> { Command command =
-                    policy == ViewPolicy.REFUSE
-                            ? change
-                            : new HostCommand.WithViewPolicy(policy, change);
-            Command kept = keepsMappings ? new HostCommand.KeepMappings(command) : command;
-            return project.isEmpty() ? kept : new ProjectCommand.InProject(project, kept); };
-        return change -> change instanceof ClusterCommand.Batch(var parts) ? new ClusterCommand.Batch(parts.stream().map(each).toList()) : each.apply(change);
+        UnaryOperator<Command> each =
+                change -> {
+                    Command command =
+                            policy == ViewPolicy.REFUSE
+                                    ? change
+                                    : new HostCommand.WithViewPolicy(policy, change);
+                    Command kept = keepsMappings ? new HostCommand.KeepMappings(command) : command;
+                    return project.isEmpty() ? kept : new ProjectCommand.InProject(project, kept);
+                };
+        return change ->
+                change instanceof ClusterCommand.Batch(var parts)
+                        ? new ClusterCommand.Batch(parts.stream().map(each).toList())
+                        : each.apply(change);
     }
 
     private Outcome.Applied send(Command command) {

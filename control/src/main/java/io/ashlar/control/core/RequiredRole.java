@@ -1,6 +1,5 @@
 package io.ashlar.control.core;
 
-import java.util.Collections;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.access.Role;
 import io.ashlar.metadata.backups.BackupCommand;
@@ -14,6 +13,7 @@ import io.ashlar.metadata.mirrors.MirrorCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.state.ControlState;
+import java.util.Collections;
 
 /**
  * The least role that may cause a command, whichever route submits it. This check follows that of
@@ -24,8 +24,9 @@ final class RequiredRole {
 
     static Role of(ControlState state, Command command) {
         return switch (command) {
-            case ClusterCommand.Batch(var changes) -> Collections.max(changes.stream().map(each -> of(state, each)).toList());
- case JobCommand.StartJob start -> of(start.kind());
+            case ClusterCommand.Batch(var changes) ->
+                    Collections.max(changes.stream().map(each -> of(state, each)).toList());
+            case JobCommand.StartJob start -> of(start.kind());
             case JobCommand.ChangeJob change -> {
                 JobRecord job = state.jobs().all().get(change.job());
                 // A job that this view lacks may exist when the command is applied.

@@ -86,12 +86,13 @@ public record MirrorCommands(ControlAccess control, Barriers barriers, VolumeOpe
         control.submitAll(unconditional(mirror, changes));
     }
 
-    private static List<MirrorCommand.ChangeMirror> unconditional(Mirror mirror, List<MirrorChange> changes) {
-        return                 changes.stream()
-                        .map(change ->
-                                new MirrorCommand.ChangeMirror(
-                                        mirror.id(), 0, Collections.emptySortedMap(), change))
-                        .toList();
+    private static List<MirrorCommand.ChangeMirror> unconditional(
+            Mirror mirror, List<MirrorChange> changes) {
+        return changes.stream()
+                .map(change ->
+                        new MirrorCommand.ChangeMirror(
+                                mirror.id(), 0, Collections.emptySortedMap(), change))
+                .toList();
     }
 
     /** The command that creates the copy of a peer's volume. */

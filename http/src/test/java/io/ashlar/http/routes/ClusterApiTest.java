@@ -112,7 +112,10 @@ class ClusterApiTest extends ApiFixture {
 
         succeed("PATCH", "settings", "{'failover': 'fast', 'name': 'north', 'awaySeconds': 120}");
         assertThat(get("/v1/settings", Schemas.Settings.class))
-                .extracting(Schemas.Settings::failover, Schemas.Settings::name, Schemas.Settings::awaySeconds)
+                .extracting(
+                        Schemas.Settings::failover,
+                        Schemas.Settings::name,
+                        Schemas.Settings::awaySeconds)
                 .containsExactly("fast", "north", 120L);
         assertThat(metadata.submitted).hasSize(before + 2);
     }

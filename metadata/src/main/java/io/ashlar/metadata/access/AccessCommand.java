@@ -1,9 +1,9 @@
 package io.ashlar.metadata.access;
 
-import io.ashlar.common.queue.Request;
 import io.ashlar.common.Check;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.crypt.Sealed;
+import io.ashlar.common.queue.Request;
 import io.ashlar.metadata.model.Command;
 import java.util.Optional;
 
@@ -48,7 +48,6 @@ public sealed interface AccessCommand extends Command {
         public Administer {
             Command.checkIsNoRequest(change);
         }
-
     }
 
     /**

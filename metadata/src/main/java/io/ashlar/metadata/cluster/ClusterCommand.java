@@ -76,19 +76,16 @@ public sealed interface ClusterCommand extends Command {
             implements ClusterCommand {}
 
     /** Reports that a group's stripes conform to a revision. Only its present primary may. */
-    record ReportStripes(PgId pg, long primaryEpoch, long revision)
-            implements ClusterCommand {}
+    record ReportStripes(PgId pg, long primaryEpoch, long revision) implements ClusterCommand {}
 
     /** Like {@link ReportStripes}, except for remnants: stripes of which every block is lost. */
     record ReportRemnants(ReportStripes report) implements ClusterCommand {}
 
     /** Reports that a group has verified its fragments in a round. Only its present primary may. */
-    record ReportInventory(PgId pg, long primaryEpoch, long round)
-            implements ClusterCommand {}
+    record ReportInventory(PgId pg, long primaryEpoch, long round) implements ClusterCommand {}
 
     /** Replaces a group's recorded damage. Only its present primary may. */
-    record ReportDamage(PgId pg, long primaryEpoch, GroupDamage damage)
-            implements ClusterCommand {}
+    record ReportDamage(PgId pg, long primaryEpoch, GroupDamage damage) implements ClusterCommand {}
 
     /**
      * Reports the devices on which a new process holds a pool's fragments.
@@ -119,8 +116,7 @@ public sealed interface ClusterCommand extends Command {
             implements ClusterCommand {}
 
     /** Creates a pool that has a layout from the start. */
-    record CreatePoolWithLayout(CreatePool create, PoolLayout layout)
-            implements ClusterCommand {}
+    record CreatePoolWithLayout(CreatePool create, PoolLayout layout) implements ClusterCommand {}
 
     /** Changes a pool's layout together with its replicas, since each limits the other. */
     record SetLayout(SetReplicas replicas, PoolLayout layout) implements ClusterCommand {}
@@ -138,8 +134,7 @@ public sealed interface ClusterCommand extends Command {
             implements ClusterCommand {}
 
     /** Records scrub progress. Groups of which the node is no longer primary are ignored. */
-    record NoteScrubs(NodeId primary, SortedMap<PgId, ScrubMark> marks)
-            implements ClusterCommand {
+    record NoteScrubs(NodeId primary, SortedMap<PgId, ScrubMark> marks) implements ClusterCommand {
         public NoteScrubs {
             marks = Collections.unmodifiableSortedMap(new TreeMap<>(marks));
         }
@@ -150,8 +145,7 @@ public sealed interface ClusterCommand extends Command {
             implements ClusterCommand {}
 
     /** Replaces a node's NVMe/RDMA portals. Rejected unless the process is the registered one. */
-    record SetRdmaPortals(ProcessId process, List<String> portals)
-            implements ClusterCommand {
+    record SetRdmaPortals(ProcessId process, List<String> portals) implements ClusterCommand {
         public SetRdmaPortals {
             portals = List.copyOf(portals);
         }
@@ -193,7 +187,6 @@ public sealed interface ClusterCommand extends Command {
                     ? node
                     : ((ReturnNode) registration).node();
         }
-
     }
 
     /**

@@ -236,8 +236,7 @@ public record NodeRecord(
      * @param raft for the consensus engine
      * @param api for administration
      * @param nvmePortals for hosts with NVMe/TCP; empty if it serves none
-     * @param nvmeRdmaPortals for hosts with NVMe over RDMA; not
-     *     part of a registration
+     * @param nvmeRdmaPortals for hosts with NVMe over RDMA; not part of a registration
      */
     public record Addresses(
             List<String> iscsiPortals,

@@ -14,8 +14,7 @@ import java.util.OptionalLong;
  * @param sinceEpoch entries before it may have been lost legitimately, by a recovery or as cached
  *     writes
  * @param points the oldest first
- * @param sources the processes with whose logs the group last restarted, until its volumes are
- *     held
+ * @param sources the processes with whose logs the group last restarted, until its volumes are held
  * @param absent the members that this restart left out
  */
 public record RestartPoints(

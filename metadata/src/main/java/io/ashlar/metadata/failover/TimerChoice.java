@@ -120,8 +120,7 @@ public final class TimerChoice {
     /** Chooses the timers. Called before each heartbeat. */
     public synchronized Announcement update(ControlState view) {
         long now = clock.nanos();
-        mode =
-                view.administration().failover();
+        mode = view.administration().failover();
         if (waitingSinceNanos == NEVER) {
             waitingSinceNanos = now;
         }

@@ -189,8 +189,8 @@ final class JobController {
     }
 
     /**
-     * Cancels a paused job that has become obsolete. The state machine
-     * ends the jobs of a deleted volume itself.
+     * Cancels a paused job that has become obsolete. The state machine ends the jobs of a deleted
+     * volume itself.
      */
     private void cancelIfObsolete(JobRecord job) {
         Progress judgement =

@@ -32,7 +32,6 @@ final class PoolChanges {
         var split = new ClusterCommand.SplitPool(pool.id(), count);
         boolean isDue =
                 count > pool.pgCount()
-                        
                         && state.settings().rebalances()
                         && SplitRules.obstacle(state, pool).isEmpty()
                         && state.groupsOf(pool.id()).stream().allMatch(this::isSettled);

@@ -8,8 +8,7 @@ import java.util.Optional;
 /** The commands for health events, mutes and notifications. */
 public sealed interface HealthCommand extends Command {
     /** Records which health conditions are present at a time; the events of all others end. */
-    record NoteConditions(List<ClusterEvent> present, long millis)
-            implements HealthCommand {
+    record NoteConditions(List<ClusterEvent> present, long millis) implements HealthCommand {
         public NoteConditions {
             present = List.copyOf(present);
         }

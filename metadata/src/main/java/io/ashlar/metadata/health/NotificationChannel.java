@@ -10,8 +10,8 @@ import java.util.List;
  * @param changedMillis when its settings were last changed, since 1970; a key rotation leaves it
  * @param settings encrypted as a whole, because a webhook's URL is a secret too
  * @param announced the conditions that were sent to it and not yet reported as resolved; those of
- *     one message have the same beginning. Also those that are still to be
- *     sent, which have no beginning, and those that were resolved recently
+ *     one message have the same beginning. Also those that are still to be sent, which have no
+ *     beginning, and those that were resolved recently
  * @param error why the last message could not be delivered; empty if it was
  */
 public record NotificationChannel(

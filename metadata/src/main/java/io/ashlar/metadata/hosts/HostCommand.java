@@ -7,7 +7,6 @@ import io.ashlar.common.crypt.ChapSecrets;
 import io.ashlar.common.crypt.SealedChap;
 import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.metadata.model.Command;
-import io.ashlar.metadata.model.Names;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;

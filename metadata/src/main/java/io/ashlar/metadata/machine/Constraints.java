@@ -26,9 +26,9 @@ import io.ashlar.metadata.snapshots.rules.SnapshotViews;
 import io.ashlar.metadata.state.ControlState;
 
 /**
- * The rules that hold for every command. They compare the state before
- * and after it, so a new command is covered without knowing of them. A command can be nested in
- * another, so they must be idempotent. They examine only the objects that the command has changed.
+ * The rules that hold for every command. They compare the state before and after it, so a new
+ * command is covered without knowing of them. A command can be nested in another, so they must be
+ * idempotent. They examine only the objects that the command has changed.
  */
 final class Constraints {
     private Constraints() {}
@@ -41,16 +41,23 @@ final class Constraints {
         after = ofLocksAndShares(step, command, after);
         if (StateChange.affectsVolumes(step.state(), after)) {
             var change = new StateChange(step.state(), after);
-            after = ScheduleMembership.tidied(
-                    change, step.isFormat6() ? after : HeldLuns.recorded(change, step.index()));
+            after =
+                    ScheduleMembership.tidied(
+                            change,
+                            step.isFormat6() ? after : HeldLuns.recorded(change, step.index()));
         }
         if (step.isFormat6()) {
-            after = StaleViews.enforced(step, command, ViewerSessions.tidied(step.state(), after, step.index()));
+            after =
+                    StaleViews.enforced(
+                            step,
+                            command,
+                            ViewerSessions.tidied(step.state(), after, step.index()));
         }
         return result.with(after);
     }
 
-    private static ControlState ofMappingsAndProjects(Step step, Command command, ControlState changed) {
+    private static ControlState ofMappingsAndProjects(
+            Step step, Command command, ControlState changed) {
         ControlState before = step.state();
         ControlState after = SnapshotViews.tidied(new StateChange(before, changed));
         after = ProjectRules.tidied(before, after);

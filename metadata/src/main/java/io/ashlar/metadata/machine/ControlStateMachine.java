@@ -1,19 +1,12 @@
 package io.ashlar.metadata.machine;
 
-import io.ashlar.metadata.legacy.rules.FormerMachine;
-import io.ashlar.metadata.model.NewerFormatException;
-import io.ashlar.metadata.rules.SizeLimits;
-import java.util.function.LongSupplier;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.common.Check;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.access.rules.AccessRules;
-import io.ashlar.metadata.access.rules.AdministrationRules;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.rules.BackupRules;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.rules.ClusterRules;
-import io.ashlar.metadata.cluster.rules.UpgradeRules;
 import io.ashlar.metadata.health.HealthCommand;
 import io.ashlar.metadata.health.rules.HealthMuteRules;
 import io.ashlar.metadata.hosts.HostCommand;
@@ -21,24 +14,26 @@ import io.ashlar.metadata.hosts.ViewPolicy;
 import io.ashlar.metadata.hosts.rules.HostRules;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.jobs.rules.JobRules;
+import io.ashlar.metadata.legacy.rules.FormerMachine;
 import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.locks.rules.LockRules;
 import io.ashlar.metadata.mirrors.MirrorCommand;
 import io.ashlar.metadata.mirrors.rules.MirrorRules;
 import io.ashlar.metadata.model.Command;
-import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.model.NewerFormatException;
+import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.projects.rules.ProjectRules;
-import io.ashlar.metadata.projects.rules.Shares;
 import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.rules.SizeLimits;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.snapshots.rules.SnapshotRules;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.rules.VolumeRules;
-import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * What each command does to the control state. Pure and total: the same state, index and command
@@ -85,12 +80,14 @@ public final class ControlStateMachine {
     private static Result apply(Step step, Command command) {
         if (command instanceof Command.Version6 && !step.isFormat6()) {
             throw new Rejection(
-                    Reason.VERSION, NewerFormatException.refusal(6, step.state().versions().active()));
+                    Reason.VERSION,
+                    NewerFormatException.refusal(6, step.state().versions().active()));
         }
         SizeLimits.check(command);
         Result result = dispatch(step, command);
         // The changes within these have been checked already.
-        return command instanceof AccessCommand.Administer || command instanceof ClusterCommand.Batch
+        return command instanceof AccessCommand.Administer
+                        || command instanceof ClusterCommand.Batch
                 ? result
                 : Constraints.enforce(step, command, result);
     }

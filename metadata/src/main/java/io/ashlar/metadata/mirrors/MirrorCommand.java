@@ -13,8 +13,7 @@ public sealed interface MirrorCommand extends Command {
      *
      * @param expected its present record; empty if it must be new
      */
-    record SetMirrorPeer(MirrorPeer peer, Optional<MirrorPeer> expected)
-            implements MirrorCommand {}
+    record SetMirrorPeer(MirrorPeer peer, Optional<MirrorPeer> expected) implements MirrorCommand {}
 
     /** Revokes a peer's token. Its mirrors stay, and fail until it is paired again. */
     record DeleteMirrorPeer(String name) implements MirrorCommand {}
@@ -48,6 +47,5 @@ public sealed interface MirrorCommand extends Command {
                 Command.checkIsNoRequest(add.creation());
             }
         }
-
     }
 }

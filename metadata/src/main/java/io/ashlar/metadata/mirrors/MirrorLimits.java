@@ -3,8 +3,8 @@ package io.ashlar.metadata.mirrors;
 import io.ashlar.metadata.model.Limits;
 
 /**
- * The bounds of a mirror's state that only the rules enforce; the others are in {@link
- * Limits}. The decoders enforce none, so a state that exceeds them always opens.
+ * The bounds of a mirror's state that only the rules enforce; the others are in {@link Limits}. The
+ * decoders enforce none, so a state that exceeds them always opens.
  */
 public final class MirrorLimits {
     /** Characters of an error, a warning or a mismatch. */

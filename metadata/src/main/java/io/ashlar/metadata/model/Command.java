@@ -1,7 +1,6 @@
 package io.ashlar.metadata.model;
 
 import io.ashlar.common.Check;
-import io.ashlar.common.version.FormatVersion;
 
 /**
  * A change of the control state. The proposer chooses all random values and timestamps and includes

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Chooses what a full history drops, so that one project's activity cannot
- * displace the entries of others: the audit log, the idempotency keys and the ended jobs.
+ * Chooses what a full history drops, so that one project's activity cannot displace the entries of
+ * others: the audit log, the idempotency keys and the ended jobs.
  */
 public final class Eviction {
     private Eviction() {}

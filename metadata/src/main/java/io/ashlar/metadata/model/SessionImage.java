@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.metadata.model.Outcome;
 import java.util.SortedMap;
 import java.util.UUID;
 
@@ -16,7 +15,6 @@ public record SessionImage(long forgottenIndex, SortedMap<UUID, Session> session
 
     /** Results kept per session, which also limits a client's commands in flight. */
     public static final int RESULTS_MAX = 256;
-
 
     /**
      * One client's session.

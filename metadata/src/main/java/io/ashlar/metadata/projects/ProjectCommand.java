@@ -15,8 +15,7 @@ public sealed interface ProjectCommand extends Command {
     }
 
     /** Creates a project. One that exists must have the same quotas. */
-    record CreateProject(String project, ProjectAmounts quotas)
-            implements ProjectCommand {}
+    record CreateProject(String project, ProjectAmounts quotas) implements ProjectCommand {}
 
     /** Replaces a project's quotas. They may be below its usage, which then cannot grow. */
     record SetQuotas(String project, ProjectAmounts quotas) implements ProjectCommand {}
@@ -25,6 +24,5 @@ public sealed interface ProjectCommand extends Command {
     record DeleteProject(String project) implements ProjectCommand {}
 
     /** Puts a host into a project, or takes it out. */
-    record AssignHost(String project, String host, boolean isMember)
-            implements ProjectCommand {}
+    record AssignHost(String project, String host, boolean isMember) implements ProjectCommand {}
 }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which settings on projects' objects are the project's own, and which an administrator's (ADR 36).
- * A QoS limit, protection or fence that is not listed is an
- * administrator's; a schedule or job that is not listed is the project's.
+ * A QoS limit, protection or fence that is not listed is an administrator's; a schedule or job that
+ * is not listed is the project's.
  *
  * @param qosCeilings the administrator's limits, possibly none, of each volume whose project has
  *     set other ones

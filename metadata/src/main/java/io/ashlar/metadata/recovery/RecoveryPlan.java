@@ -1,6 +1,5 @@
 package io.ashlar.metadata.recovery;
 
-import io.ashlar.metadata.legacy.rules.FormerMachine;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
@@ -16,9 +15,9 @@ import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.PoolCoding;
 import io.ashlar.metadata.cluster.RestartPoints;
 import io.ashlar.metadata.cluster.Timeline;
-import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.legacy.rules.FormerMachine;
 import io.ashlar.metadata.model.JobStamp;
 import io.ashlar.metadata.recovery.ReplicaChoice.Found;
 import io.ashlar.metadata.recovery.VolumeChunks.Location;
@@ -223,8 +222,9 @@ public final class RecoveryPlan {
                                         state.nodes().values(),
                                         Math.max(state.index(), pool.coding().revision() + 1),
                                         state.groupsOf(pool.id()));
-FragmentInventory inventory = pool.inventory().adapted(pool.coding(), coding, state.nodes()).recovered();
-state = state.withPool(pool.withCoding(coding).withInventory(inventory), List.of());
+                FragmentInventory inventory =
+                        pool.inventory().adapted(pool.coding(), coding, state.nodes()).recovered();
+                state = state.withPool(pool.withCoding(coding).withInventory(inventory), List.of());
                 isOutdated |= !pool.coding().isActive();
             }
         }
@@ -264,9 +264,9 @@ state = state.withPool(pool.withCoding(coding).withInventory(inventory), List.of
 
     /** The points stay for replicas that were not surveyed. */
     private RestartPoints restartPoints(PgConfig group, ReplicaChoice choice) {
-        return  group.restarts()
-                        .continuing(choice.replica().epoch(), choice.replica().sequence())
-                        .since(epoch);
+        return group.restarts()
+                .continuing(choice.replica().epoch(), choice.replica().sequence())
+                .since(epoch);
     }
 
     private void recoverVolumes(long nowMillis) {

@@ -62,7 +62,9 @@ public final class ControlReplica {
         List<Done> done = apply(index, entry);
         if (state.index() == index) { // otherwise it had only repeated commands
             state =
-                    ControlStateMachine.inTerm(state, term,
+                    ControlStateMachine.inTerm(
+                            state,
+                            term,
                             () ->
                                     UUID.nameUUIDFromBytes(ByteBufUtil.getBytes(whole))
                                             .getMostSignificantBits());

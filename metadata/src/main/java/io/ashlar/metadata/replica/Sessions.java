@@ -1,9 +1,8 @@
 package io.ashlar.metadata.replica;
 
 import io.ashlar.metadata.model.Outcome;
-import io.ashlar.metadata.wire.Envelope;
 import io.ashlar.metadata.model.SessionImage;
-import io.ashlar.metadata.wire.SnapshotCodec;
+import io.ashlar.metadata.wire.Envelope;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;

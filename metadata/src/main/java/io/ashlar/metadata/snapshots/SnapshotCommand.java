@@ -4,7 +4,6 @@ import io.ashlar.common.Check;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.CopyPointKey;
-import io.ashlar.common.version.FormatVersion;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.volumes.CopyPointRecord;
@@ -112,8 +111,7 @@ public sealed interface SnapshotCommand extends Command {
     /**
      * Creates a volume or snapshots with labels, atomically. The result is that of the creation.
      *
-     * @param creation a command that creates an empty volume, or {@link
-     *     TakeSnapshots}
+     * @param creation a command that creates an empty volume, or {@link TakeSnapshots}
      */
     record CreateLabeled(Command creation, SortedMap<String, String> labels)
             implements SnapshotCommand {
@@ -157,8 +155,7 @@ public sealed interface SnapshotCommand extends Command {
             implements SnapshotCommand {}
 
     /** Like {@link DeleteSnapshot}, even if it has clones; they keep the blocks that they read. */
-    record DeferSnapshotDeletion(VolumeId volume, long layer)
-            implements SnapshotCommand {}
+    record DeferSnapshotDeletion(VolumeId volume, long layer) implements SnapshotCommand {}
 
     /** Like {@link RollBack}, but discards the present contents. */
     record Revert(VolumeId volume, long expectedAccessEpoch, long layer)

@@ -29,7 +29,7 @@ public final class MirrorQueries {
     /** The same for snapshot schedules, without those that keep the points of a copy. */
     public static SortedSet<VolumeId> scheduled(ControlState state, Mirror mirror) {
         SortedSet<VolumeId> covered = new TreeSet<>(mirror.volumes().keySet());
-        boolean keepsPoints =  mirror.role() != Mirror.Role.SOURCE;
+        boolean keepsPoints = mirror.role() != Mirror.Role.SOURCE;
         covered.removeIf(id ->
                 state.schedules().values().stream()
                         .filter(schedule -> !keepsPoints || schedule.lockSeconds() == 0)

@@ -56,7 +56,7 @@ public final class PoolMoves {
         VolumeRecord volume = state.volumes().get(move.volume());
         Pool from = volume == null ? null : state.pools().get(volume.pool());
         Pool to = state.pools().get(move.pool());
-        if ( from == null || to == null) {
+        if (from == null || to == null) {
             return Optional.empty();
         }
         boolean hasLocks = !state.locks().of(move.volume()).isEmpty();

@@ -6,7 +6,6 @@ import io.ashlar.metadata.volumes.VolumeTable;
 import io.ashlar.metadata.volumes.VolumeTotals.Sum;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.ToLongFunction;
 
 /**
  * What a project uses of its quotas.
@@ -14,8 +13,8 @@ import java.util.function.ToLongFunction;
  * @param live everything outside the trash
  * @param trashed the volumes in the trash, with their snapshots, and deleted volumes whose data
  *     other volumes or snapshots still use
- * @param ancestors the deleted volumes that only clones still use; they
- *     are not in {@code trashed} then
+ * @param ancestors the deleted volumes that only clones still use; they are not in {@code trashed}
+ *     then
  */
 public record ProjectUsage(ProjectAmounts live, ProjectAmounts trashed, ProjectAmounts ancestors) {
     public static final ProjectUsage NONE =
@@ -35,19 +34,14 @@ public record ProjectUsage(ProjectAmounts live, ProjectAmounts trashed, ProjectA
         return all;
     }
 
-    /**
-     * Without the hosts. A volume counts with at least the size of its
-     * largest snapshot.
-     */
+    /** Without the hosts. A volume counts with at least the size of its largest snapshot. */
     public static ProjectUsage ofVolumes(ControlState state, String project) {
         VolumeTable volumes = state.volumeTable().ofProject(project);
         long ancestors = volumes.total(Sum.ANCESTORS);
         long ancestorBlocks = volumes.total(Sum.ANCESTOR_BLOCKS);
-        long liveBlocks =
-                volumes.total(Sum.LIVE_BLOCKS) + volumes.total(Sum.LIVE_SHRUNK_BLOCKS);
+        long liveBlocks = volumes.total(Sum.LIVE_BLOCKS) + volumes.total(Sum.LIVE_SHRUNK_BLOCKS);
         long trashedBlocks =
-                volumes.total(Sum.TRASHED_BLOCKS)
-                        + volumes.total(Sum.TRASHED_SHRUNK_BLOCKS);
+                volumes.total(Sum.TRASHED_BLOCKS) + volumes.total(Sum.TRASHED_SHRUNK_BLOCKS);
         return new ProjectUsage(
                 new ProjectAmounts(
                         bytes(liveBlocks),

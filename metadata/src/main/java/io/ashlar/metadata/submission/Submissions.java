@@ -1,18 +1,16 @@
 package io.ashlar.metadata.submission;
 
-import io.ashlar.metadata.cluster.Versions;
-import io.ashlar.metadata.model.NewerFormatException;
-import io.ashlar.metadata.model.SessionImage;
-import io.ashlar.metadata.state.ControlState;
-import java.util.function.Supplier;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.engine.ConsensusEngine;
 import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.NewerFormatException;
 import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.model.SessionImage;
 import io.ashlar.metadata.replica.ControlReplica;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.wire.EntryCodec;
 import io.ashlar.metadata.wire.Envelope;
-import io.ashlar.metadata.wire.SnapshotCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.time.Duration;
@@ -25,7 +23,7 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,15 +73,17 @@ public final class Submissions implements AutoCloseable {
     private static final class Pending {
         private final Command command;
 
-/** With which it is known to encode. */
-private final Versions versions;
+        /** With which it is known to encode. */
+        private final Versions versions;
 
         private final Consumer<Outcome> done;
         private long sequence;
         private long viewIndex;
         private boolean isDone;
 
-        Pending(Command command, Versions versions, Consumer<Outcome> done) { this.command = command; this.versions = versions;
+        Pending(Command command, Versions versions, Consumer<Outcome> done) {
+            this.command = command;
+            this.versions = versions;
             this.done = done;
         }
     }
@@ -108,18 +108,25 @@ private final Versions versions;
 
     public void submit(Command command, Executor executor, Consumer<Outcome> done) {
         Pending pending =
-                new Pending(command, view.get().versions(), outcome -> executor.execute(() -> done.accept(outcome)));
+                new Pending(
+                        command,
+                        view.get().versions(),
+                        outcome -> executor.execute(() -> done.accept(outcome)));
         String refusal = null;
         try {
             // An undecodable command would block all others in its entry.
             EntryCodec.read(
                     Unpooled.wrappedBuffer(
-                            encode(pending.versions, List.of(new Envelope(client, 1, 1, 0, command)))));
+                            encode(
+                                    pending.versions,
+                                    List.of(new Envelope(client, 1, 1, 0, command)))));
         } catch (IllegalArgumentException | WireFormatException | NewerFormatException e) {
             pending.done.accept(
                     new Outcome.Rejected(
                             view.get().index(),
-                            e instanceof NewerFormatException ? Outcome.Reason.VERSION : Outcome.Reason.INVALID,
+                            e instanceof NewerFormatException
+                                    ? Outcome.Reason.VERSION
+                                    : Outcome.Reason.INVALID,
                             String.valueOf(e.getMessage())));
             return;
         }
@@ -238,8 +245,11 @@ private final Versions versions;
                                 pending.viewIndex,
                                 pending.command);
                 bytes += EntryCodec.bytesOf(pending.versions, envelope);
- if (!batch.isEmpty() && (bytes > EntryCodec.ENTRY_BYTES_MAX / 2 || pending.versions.active() != batch.getFirst().versions.active())) {
- // It is only known to fit in an entry of its format that has no other command.
+                if (!batch.isEmpty()
+                        && (bytes > EntryCodec.ENTRY_BYTES_MAX / 2
+                                || pending.versions.active()
+                                        != batch.getFirst().versions.active())) {
+                    // It is only known to fit in an entry of its format that has no other command.
                     toPropose.addFirst(pending);
                     break;
                 }

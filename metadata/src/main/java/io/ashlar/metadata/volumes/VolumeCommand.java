@@ -5,7 +5,6 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.reservation.ReservationChange;
-import io.ashlar.common.version.FormatVersion;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.QosLimits;
 import io.ashlar.metadata.model.VolumePriority;
@@ -71,7 +70,6 @@ public sealed interface VolumeCommand extends Command {
         public CreateVolume encrypted(Sealed with) {
             return withKey(Optional.of(with));
         }
-
     }
 
     /**
@@ -230,8 +228,7 @@ public sealed interface VolumeCommand extends Command {
      * Sets a volume's priority. Any but the default gives its pool a latency target, if it has
      * none.
      */
-    record PrioritizeVolume(VolumeId volume, VolumePriority priority)
-            implements VolumeCommand {}
+    record PrioritizeVolume(VolumeId volume, VolumePriority priority) implements VolumeCommand {}
 
     /** Makes a registered process the owner, at {@code accessEpoch + 1}. */
     record TakeOwnership(VolumeId volume, long expectedAccessEpoch, ProcessId owner)
@@ -256,6 +253,5 @@ public sealed interface VolumeCommand extends Command {
      * Freezes a volume's newest layer without a snapshot, so that its data can be encoded. It runs
      * behind a barrier, at the access epoch at which the owner holds.
      */
-    record OpenLayer(VolumeId volume, long expectedAccessEpoch)
-            implements VolumeCommand {}
+    record OpenLayer(VolumeId volume, long expectedAccessEpoch) implements VolumeCommand {}
 }

@@ -1,11 +1,11 @@
 package io.ashlar.metadata.wire;
 
+import io.ashlar.common.Check;
+import io.ashlar.common.data.Wire;
 import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.legacy.formats.Format5;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.wire.schema.ProtoCodec;
-import io.ashlar.common.Check;
-import io.ashlar.common.data.Wire;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
@@ -35,7 +35,9 @@ public final class EntryCodec {
             new Frame(
                     Frame.magic("ASHC"),
                     "metadata command",
-                    BEFORE_FORMAT_6, VERSION, ENTRY_BYTES_MAX - Frame.HEADER_BYTES);
+                    BEFORE_FORMAT_6,
+                    VERSION,
+                    ENTRY_BYTES_MAX - Frame.HEADER_BYTES);
     private static final int ENVELOPE_BYTES_MIN = 41;
 
     private EntryCodec() {}
@@ -50,7 +52,10 @@ public final class EntryCodec {
                 "%s commands in one entry",
                 envelopes.size());
         FRAME.write(
-                out, versions.isFormat6() ? VERSION : BEFORE_FORMAT_6, body -> { body.writeInt(envelopes.size());
+                out,
+                versions.isFormat6() ? VERSION : BEFORE_FORMAT_6,
+                body -> {
+                    body.writeInt(envelopes.size());
                     envelopes.forEach(envelope -> writeEnvelope(body, versions, envelope));
                 });
     }
@@ -61,7 +66,8 @@ public final class EntryCodec {
      */
     public static List<Envelope> read(ByteBuf in) {
         return FRAME.read(
-                in, (body, version) -> {
+                in,
+                (body, version) -> {
                     int count = Wire.readCount(body, COMMANDS_MAX, ENVELOPE_BYTES_MIN);
                     List<Envelope> envelopes = new ArrayList<>(count);
                     for (int i = 0; i < count; i++) {
@@ -83,7 +89,11 @@ public final class EntryCodec {
         out.writeLong(envelope.sequence())
                 .writeLong(envelope.settledBelow())
                 .writeLong(envelope.viewIndex());
-        if (versions.isFormat6()) { ProtoCodec.write(out, envelope.command()); } else { Format5.writeCommand(out, versions.active(), envelope.command()); }
+        if (versions.isFormat6()) {
+            ProtoCodec.write(out, envelope.command());
+        } else {
+            Format5.writeCommand(out, versions.active(), envelope.command());
+        }
     }
 
     private static Envelope readEnvelope(ByteBuf in, int version) {
@@ -98,6 +108,6 @@ public final class EntryCodec {
                 settledBelow,
                 viewIndex);
         Command command = version == VERSION ? ProtoCodec.readCommand(in) : Format5.readCommand(in);
- return new Envelope(client, sequence, settledBelow, viewIndex, command);
+        return new Envelope(client, sequence, settledBelow, viewIndex, command);
     }
 }

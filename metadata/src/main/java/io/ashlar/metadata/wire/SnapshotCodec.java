@@ -1,22 +1,15 @@
 package io.ashlar.metadata.wire;
 
+import io.ashlar.common.data.WireFormatException;
+import io.ashlar.common.version.FormatVersion;
 import io.ashlar.metadata.legacy.formats.Format5;
 import io.ashlar.metadata.model.NewerFormatException;
 import io.ashlar.metadata.model.SessionImage;
-import io.ashlar.metadata.wire.schema.ProtoCodec;
-import io.ashlar.common.data.Wire;
-import io.ashlar.common.data.WireFormatException;
-import io.ashlar.common.version.FormatVersion;
-import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.model.SessionImage.Session;
-import io.ashlar.metadata.wire.proto.Proto;
+import io.ashlar.metadata.wire.schema.ProtoCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import java.util.Collections;
-import java.util.TreeMap;
-import java.util.UUID;
 
 /** A snapshot of all that the state machine knows: the control state, then the sessions. */
 public final class SnapshotCodec {
@@ -37,15 +30,22 @@ public final class SnapshotCodec {
 
     /** Writes the version that every node can read. */
     public static void write(ByteBuf out, Snapshot snapshot) {
-        if (snapshot.state().versions().isFormat6()) { FRAME.write(out, snapshot.state().versions().formats().state(), body -> {
-                ProtoCodec.write(body, snapshot.state());
-                ProtoCodec.write(body, snapshot.sessions());
-            });
+        if (snapshot.state().versions().isFormat6()) {
+            FRAME.write(
+                    out,
+                    snapshot.state().versions().formats().state(),
+                    body -> {
+                        ProtoCodec.write(body, snapshot.state());
+                        ProtoCodec.write(body, snapshot.sessions());
+                    });
         } else {
-            FRAME.write(out, FormatVersion.PREVIOUS.state(), body -> {
-                Format5.writeState(body, snapshot.state());
-                Format5.writeSessions(body, snapshot.sessions());
-            });
+            FRAME.write(
+                    out,
+                    FormatVersion.PREVIOUS.state(),
+                    body -> {
+                        Format5.writeState(body, snapshot.state());
+                        Format5.writeSessions(body, snapshot.sessions());
+                    });
         }
     }
 
@@ -71,9 +71,14 @@ public final class SnapshotCodec {
      * @throws WireFormatException for anything that {@link #write} did not write
      */
     public static Snapshot read(ByteBuf in) {
-        return FRAME.read(in, (body, version) ->
-                version == VERSION
-                        ? new Snapshot(ProtoCodec.readState(body), ProtoCodec.readSessions(body))
-                        : new Snapshot(Format5.readState(body, version), Format5.readSessions(body)));
+        return FRAME.read(
+                in,
+                (body, version) ->
+                        version == VERSION
+                                ? new Snapshot(
+                                        ProtoCodec.readState(body), ProtoCodec.readSessions(body))
+                                : new Snapshot(
+                                        Format5.readState(body, version),
+                                        Format5.readSessions(body)));
     }
 }

@@ -1,13 +1,13 @@
 package io.ashlar.metadata.wire;
 
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.legacy.formats.Format5;
-import io.ashlar.metadata.model.SessionImage;
-import io.ashlar.common.DeviceId;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.metadata.legacy.formats.Format5;
 import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.model.SessionImage;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
@@ -157,7 +157,8 @@ public final class StateExportCodec {
         List<Survey.Layer> layers = new ArrayList<>();
         for (int i = Wire.readCount(in, Integer.MAX_VALUE, LAYER_BYTES); i > 0; i--) {
             layers.add(
-                    new Survey.Layer(new VolumeId(Wire.readLong(in)), Wire.readLong(in), Wire.readLong(in)));
+                    new Survey.Layer(
+                            new VolumeId(Wire.readLong(in)), Wire.readLong(in), Wire.readLong(in)));
         }
         return layers;
     }

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.legacy;
 
-import io.ashlar.common.version.FormatVersion;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.machine.Tenants;
 import io.ashlar.metadata.model.Command;
@@ -10,15 +11,13 @@ import io.ashlar.metadata.wire.RandomCommands;
 import io.ashlar.metadata.wire.StateExportCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import java.util.ArrayList;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Test;
 
 /**
  * Random logs of format versions 1 to 5 give the states that release 0.7.0 computed from them. The
@@ -35,7 +34,8 @@ class FormerRulesTest {
         List<String> lines = new ArrayList<>();
         for (int format = 1; format <= 5; format++) {
             for (int seed = 0; seed < SEEDS; seed++) {
-                lines.add("format %s, seed %s: %08x".formatted(format, seed, checksum(format, seed)));
+                lines.add(
+                        "format %s, seed %s: %08x".formatted(format, seed, checksum(format, seed)));
             }
         }
         if (Boolean.getBoolean("golden.update")) {
@@ -56,7 +56,8 @@ class FormerRulesTest {
             if (i % 50 == 0) {
                 ByteBuf bytes = Unpooled.buffer();
                 ControlState after = tenants.state();
-                StateExportCodec.writeState(bytes, after.withVersions(Versions.INITIAL.withActive(5)));
+                StateExportCodec.writeState(
+                        bytes, after.withVersions(Versions.INITIAL.withActive(5)));
                 crc.update(bytes.nioBuffer());
             }
         }

@@ -155,7 +155,10 @@ class UpgradeRulesTest {
 
     private static ByteBuf entry(long sequence, Command command) {
         ByteBuf out = Unpooled.buffer();
-        EntryCodec.write(out, Versions.INITIAL.withActive(5), List.of(new Envelope(new UUID(1, 1), sequence, 1, 0, command)));
+        EntryCodec.write(
+                out,
+                Versions.INITIAL.withActive(5),
+                List.of(new Envelope(new UUID(1, 1), sequence, 1, 0, command)));
         return out;
     }
 }

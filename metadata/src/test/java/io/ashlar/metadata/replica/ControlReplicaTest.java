@@ -1,18 +1,17 @@
 package io.ashlar.metadata.replica;
 
-import io.ashlar.metadata.cluster.Versions;
-import io.ashlar.metadata.model.SessionImage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.model.SessionImage;
 import io.ashlar.metadata.wire.EntryCodec;
 import io.ashlar.metadata.wire.Envelope;
 import io.ashlar.metadata.wire.Samples;
-import io.ashlar.metadata.wire.SnapshotCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;

@@ -1,13 +1,11 @@
 package io.ashlar.metadata.submission;
 
-import io.ashlar.metadata.cluster.ClusterCommand;
-import io.ashlar.metadata.cluster.Versions;
-import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.model.SessionImage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.engine.ConsensusEngine;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.EngineStatus;
@@ -15,12 +13,13 @@ import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.model.SessionImage;
 import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.replica.ControlReplica;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.wire.EntryCodec;
 import io.ashlar.metadata.wire.Envelope;
-import io.ashlar.metadata.wire.SnapshotCodec;
 import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -41,8 +40,7 @@ class SubmissionsTest {
     private final FakeTimer timer = new FakeTimer();
     private final ControlReplica replica = new ControlReplica();
     private final Submissions submissions =
-            new Submissions(
-                    CLIENT, engine, this::view, timer, Duration.ofSeconds(10));
+            new Submissions(CLIENT, engine, this::view, timer, Duration.ofSeconds(10));
     private final List<String> told = new ArrayList<>();
     private long index;
     private int format = 6;
@@ -56,10 +54,15 @@ class SubmissionsTest {
         format = 5;
         Command batch = new ClusterCommand.Batch(List.of(new HostCommand.CreateHost("h")));
         List<Outcome> outcomes = new ArrayList<>();
-        submissions.submit(new ProjectCommand.InProject("acme", batch), Runnable::run, outcomes::add);
+        submissions.submit(
+                new ProjectCommand.InProject("acme", batch), Runnable::run, outcomes::add);
         assertThat(engine.proposals).isEmpty();
-        assertThat(outcomes).singleElement().isInstanceOfSatisfying(Outcome.Rejected.class,
-                rejected -> assertThat(rejected.reason()).isEqualTo(Outcome.Reason.VERSION));
+        assertThat(outcomes)
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        Outcome.Rejected.class,
+                        rejected ->
+                                assertThat(rejected.reason()).isEqualTo(Outcome.Reason.VERSION));
     }
 
     @Test
@@ -130,7 +133,7 @@ class SubmissionsTest {
     /** Protects the others: what no node can read is refused here, and holds nobody up. */
     @Test
     void whatCouldNotBeReadIsNotProposed() {
- format = 5;
+        format = 5;
         TreeMap<String, String> labels = new TreeMap<>();
         for (int i = 0; i < 1000; i++) {
             labels.put("label" + i, "x");

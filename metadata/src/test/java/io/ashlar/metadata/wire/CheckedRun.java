@@ -1,17 +1,17 @@
 package io.ashlar.metadata.wire;
 
-import io.ashlar.metadata.cluster.Versions;
-import io.ashlar.metadata.model.SessionImage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.jobs.rules.VolumeJobs;
 import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.machine.Tenants;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.model.SessionImage;
 import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.projects.SettingOwners;
 import io.ashlar.metadata.state.ControlState;
@@ -64,7 +64,10 @@ final class CheckedRun {
     private static Command throughLog(ControlState state, Command command) {
         ByteBuf entry = Unpooled.buffer();
         Versions versions = state.versions();
- EntryCodec.write(entry, versions.isTooOldToServe() ? versions.withActive(5) : versions, List.of(new Envelope(CLIENT, 1, 1, 0, command)));
+        EntryCodec.write(
+                entry,
+                versions.isTooOldToServe() ? versions.withActive(5) : versions,
+                List.of(new Envelope(CLIENT, 1, 1, 0, command)));
         Command decoded = EntryCodec.read(entry).getFirst().command();
         assertThat(decoded).isEqualTo(command);
         return decoded;

@@ -1,17 +1,15 @@
 package io.ashlar.metadata.wire;
 
-import io.ashlar.metadata.cluster.Versions;
-import io.ashlar.metadata.state.ControlState;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.data.Crc32c;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.wire.SnapshotCodec.Snapshot;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -19,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is on disk: it comes back as it was, and damage is told from novelty. */
 @ParameterizedClass
@@ -27,8 +27,8 @@ class CodecPropertyTest {
     private final Versions versions;
 
     CodecPropertyTest(int format) {
- versions = Versions.INITIAL.withActive(format);
- }
+        versions = Versions.INITIAL.withActive(format);
+    }
 
     @Test
     void entriesComeBackAsTheyWere() {
@@ -106,7 +106,10 @@ class CodecPropertyTest {
         assertThatThrownBy(() -> EntryCodec.read(newerVersion))
                 .hasMessageContaining("metadata command of version 3")
                 .hasMessageContaining("upgrade this node");
-        ByteBuf newerCommand = entry(Versions.INITIAL, List.of(new Envelope(new UUID(1, 1), 1, 1, 0, Samples.oneOfEach().get(0))));
+        ByteBuf newerCommand =
+                entry(
+                        Versions.INITIAL,
+                        List.of(new Envelope(new UUID(1, 1), 1, 1, 0, Samples.oneOfEach().get(0))));
         newerCommand.setByte(16 + 4 + 40, 127);
         seal(newerCommand);
         assertThatThrownBy(() -> EntryCodec.read(newerCommand))
@@ -116,7 +119,9 @@ class CodecPropertyTest {
 
     @Test
     void textsAndBatchesTooLongAreRefusedWhenWritten() {
-        Command tooLong = new HostCommand.CreateHost("x".repeat(versions.isFormat6() ? EntryCodec.ENTRY_BYTES_MAX : 2000));
+        Command tooLong =
+                new HostCommand.CreateHost(
+                        "x".repeat(versions.isFormat6() ? EntryCodec.ENTRY_BYTES_MAX : 2000));
         assertThatThrownBy(() -> entry(List.of(new Envelope(new UUID(1, 1), 1, 1, 0, tooLong))))
                 .isInstanceOf(IllegalArgumentException.class);
         Envelope one = new Envelope(new UUID(1, 1), 1, 1, 0, new HostCommand.CreateHost("h"));
@@ -138,9 +143,13 @@ class CodecPropertyTest {
         frame.setInt(12, Crc32c.of(covered, 0, covered.length));
     }
 
-    private ByteBuf entry(List<Envelope> envelopes) { return entry(versions, envelopes); }
+    private ByteBuf entry(List<Envelope> envelopes) {
+        return entry(versions, envelopes);
+    }
 
- private static ByteBuf entry(Versions versions, List<Envelope> envelopes) { ByteBuf out = Unpooled.buffer(); EntryCodec.write(out, versions, envelopes);
+    private static ByteBuf entry(Versions versions, List<Envelope> envelopes) {
+        ByteBuf out = Unpooled.buffer();
+        EntryCodec.write(out, versions, envelopes);
         return out;
     }
 
@@ -168,8 +177,10 @@ class CodecPropertyTest {
     }
 
     private Snapshot snapshot(long seed, int commands) {
- Snapshot random = SnapshotHistory.random(new Samples(seed), seed, commands);
- ControlState state = random.state();
- return new Snapshot(versions.isFormat6() ? state.withVersions(state.versions().withActive(6)) : state, random.sessions());
+        Snapshot random = SnapshotHistory.random(new Samples(seed), seed, commands);
+        ControlState state = random.state();
+        return new Snapshot(
+                versions.isFormat6() ? state.withVersions(state.versions().withActive(6)) : state,
+                random.sessions());
     }
 }

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.wire;
 
-import io.ashlar.metadata.cluster.Versions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.DeviceId;
@@ -13,6 +12,7 @@ import io.ashlar.common.version.FormatVersion;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.model.Command;
@@ -191,7 +191,7 @@ class GoldenFilesTest {
         Survey afterSplit = survey.withReplicas(List.of(replica.as(replica.group(), 128)));
         StateExportCodec.write(out, afterSplit);
         assertThat(StateExportCodec.readSurvey(out)).isEqualTo(afterSplit);
- assertThat(StateExportCodec.readSurvey(file("survey-v2"))).isEqualTo(afterSplit);
+        assertThat(StateExportCodec.readSurvey(file("survey-v2"))).isEqualTo(afterSplit);
     }
 
     @Test

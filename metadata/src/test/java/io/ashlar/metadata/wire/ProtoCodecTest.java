@@ -1,12 +1,5 @@
 package io.ashlar.metadata.wire;
 
-import io.ashlar.metadata.legacy.formats.Format5;
-import io.ashlar.metadata.machine.ControlStateMachine;
-import io.ashlar.metadata.model.NewerFormatException;
-import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.wire.schema.ProtoCodec;
-import io.ashlar.metadata.wire.schema.ProtoFields;
-import java.util.function.Function;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,20 +36,26 @@ import io.ashlar.metadata.hosts.MappingTarget;
 import io.ashlar.metadata.hosts.ViewPolicy;
 import io.ashlar.metadata.hosts.ViewReport;
 import io.ashlar.metadata.hosts.ViewerId;
+import io.ashlar.metadata.legacy.formats.Format5;
 import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.locks.LockSettings;
+import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.FailoverMode;
 import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.model.NewerFormatException;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.model.VolumePriority;
 import io.ashlar.metadata.projects.ProjectAmounts;
 import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.wire.proto.Proto;
+import io.ashlar.metadata.wire.schema.ProtoCodec;
+import io.ashlar.metadata.wire.schema.ProtoFields;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -70,6 +69,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -353,8 +353,21 @@ class ProtoCodecTest {
             Stream.of(
                             Samples.oneOfEach(),
                             SAMPLES,
-                            List.of(new ClusterCommand.Batch(List.of(new ClusterCommand.SetVoters(5), new ClusterCommand.NameCluster("north")))
- , new HostCommand.CreateHost("h"), new SnapshotCommand.CreateForEveryHost(new SnapshotCommand.CloneVolume("copy", new VolumeId(1), 2, Fixture.process(2, 20), -1)), new VolumeCommand.MoveOwnership(new VolumeId(1), 2, Fixture.process(2, 20))))
+                            List.of(
+                                    new ClusterCommand.Batch(
+                                            List.of(
+                                                    new ClusterCommand.SetVoters(5),
+                                                    new ClusterCommand.NameCluster("north"))),
+                                    new HostCommand.CreateHost("h"),
+                                    new SnapshotCommand.CreateForEveryHost(
+                                            new SnapshotCommand.CloneVolume(
+                                                    "copy",
+                                                    new VolumeId(1),
+                                                    2,
+                                                    Fixture.process(2, 20),
+                                                    -1)),
+                                    new VolumeCommand.MoveOwnership(
+                                            new VolumeId(1), 2, Fixture.process(2, 20))))
                     .<Command>flatMap(List::stream)
                     .toList();
 
@@ -380,10 +393,18 @@ class ProtoCodecTest {
 
     @Test
     void commandsOfVersion5AreWrittenAsTheyWereAndReadBack() throws IOException {
-        checkGolden("commands-proto.txt", SAMPLES_OF_VERSION_5, ProtoCodecTest::inVersion5, Format5::readCommand);
+        checkGolden(
+                "commands-proto.txt",
+                SAMPLES_OF_VERSION_5,
+                ProtoCodecTest::inVersion5,
+                Format5::readCommand);
     }
 
-    private static void checkGolden(String name, List<Command> samples, Function<Command, ByteBuf> writer, Function<ByteBuf, Command> reader)
+    private static void checkGolden(
+            String name,
+            List<Command> samples,
+            Function<Command, ByteBuf> writer,
+            Function<ByteBuf, Command> reader)
             throws IOException {
         List<String> lines = samples.stream().map(writer).map(ByteBufUtil::hexDump).toList();
         if (Boolean.getBoolean("golden.update")) {
@@ -396,10 +417,16 @@ class ProtoCodecTest {
     @Test
     void everyKindOfCommandHasASample() {
         assertThat(ALL_SAMPLES)
-                .flatMap(sample -> ProtoFields.read(encoded(sample), Proto.Command.parser()).getAllFields().keySet())
-                .containsAll(Proto.Command.getDescriptor().getFields().stream()
-                        .filter(field -> field.getNumber() != Proto.Command.SET_LOCKING_SCHEDULE_FIELD_NUMBER)
-                        .toList());
+                .flatMap(sample ->
+                        ProtoFields.read(encoded(sample), Proto.Command.parser())
+                                .getAllFields()
+                                .keySet())
+                .containsAll(
+                        Proto.Command.getDescriptor().getFields().stream()
+                                .filter(field ->
+                                        field.getNumber()
+                                                != Proto.Command.SET_LOCKING_SCHEDULE_FIELD_NUMBER)
+                                .toList());
     }
 
     /** Otherwise an upgrade would change the state without a command. */
@@ -415,7 +442,8 @@ class ProtoCodecTest {
 
     @Test
     void aStateExportHasTheWholeState() {
-        var export = new StateExport(SnapshotHistory.ofVersion(SnapshotHistory.NEWEST).state(), 1000, 7);
+        var export =
+                new StateExport(SnapshotHistory.ofVersion(SnapshotHistory.NEWEST).state(), 1000, 7);
         ByteBuf out = Unpooled.buffer();
         StateExportCodec.write(out, export);
         assertThat(StateExportCodec.readExport(out)).isEqualTo(export);
@@ -433,10 +461,11 @@ class ProtoCodecTest {
     @Test
     void aCommandOfVersion6IsNotEncodedWithinAnOlderOne() {
         Command newer = AMENDMENT_SAMPLES.getFirst();
-        for (Command outer : List.of(
-                newer,
-                new ProjectCommand.InProject("acme", newer),
-                new LockCommand.DelayChange(new HostCommand.KeepMappings(newer), 1))) {
+        for (Command outer :
+                List.of(
+                        newer,
+                        new ProjectCommand.InProject("acme", newer),
+                        new LockCommand.DelayChange(new HostCommand.KeepMappings(newer), 1))) {
             assertThatThrownBy(() -> inVersion5(outer))
                     .isInstanceOf(NewerFormatException.class)
                     .hasMessageContaining("ashlar upgrade finalize");
@@ -467,13 +496,15 @@ class ProtoCodecTest {
             command = new ClusterCommand.Batch(List.of(command));
         }
         ByteBuf bytes = encoded(command);
-        assertThatThrownBy(() -> ProtoCodec.readCommand(bytes)).hasMessageContaining("nested too deeply");
+        assertThatThrownBy(() -> ProtoCodec.readCommand(bytes))
+                .hasMessageContaining("nested too deeply");
     }
 
     @Test
     void aDamagedCommandGivesAValueOrARefusalAndNoRuleThrows() {
         ALL_SAMPLES.forEach(command -> checkDamaged(encoded(command), ProtoCodec::readCommand));
-        SAMPLES_OF_VERSION_5.forEach(command -> checkDamaged(inVersion5(command), Format5::readCommand));
+        SAMPLES_OF_VERSION_5.forEach(
+                command -> checkDamaged(inVersion5(command), Format5::readCommand));
     }
 
     private static void checkDamaged(ByteBuf good, Function<ByteBuf, Command> reader) {

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.wire;
 
-import io.ashlar.metadata.model.SessionImage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.ChunkId;
@@ -70,6 +69,8 @@ import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.FailoverMode;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.model.SessionImage;
+import io.ashlar.metadata.model.SessionImage.Session;
 import io.ashlar.metadata.model.SortedMaps;
 import io.ashlar.metadata.model.VolumePriority;
 import io.ashlar.metadata.projects.ProjectAmounts;
@@ -86,7 +87,6 @@ import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.metadata.volumes.VolumeTraits;
 import io.ashlar.metadata.volumes.VolumeTraits.Trashed;
-import io.ashlar.metadata.model.SessionImage.Session;
 import io.ashlar.metadata.wire.SnapshotCodec.Snapshot;
 import java.time.Duration;
 import java.util.List;

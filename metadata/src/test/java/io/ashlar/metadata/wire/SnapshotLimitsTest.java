@@ -1,6 +1,5 @@
 package io.ashlar.metadata.wire;
 
-import io.ashlar.metadata.model.SessionImage;
 import static io.ashlar.metadata.machine.Tenants.GIB;
 import static io.ashlar.metadata.machine.Tenants.request;
 import static io.ashlar.metadata.machine.Tenants.volume;
@@ -15,6 +14,7 @@ import io.ashlar.metadata.hosts.HostRecord;
 import io.ashlar.metadata.machine.Tenants;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.model.SessionImage;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.SnapshotRecord;
 import io.ashlar.metadata.volumes.VolumeCommand;
@@ -100,7 +100,7 @@ class SnapshotLimitsTest {
                         state.projects().withHosts(new TreeMap<>(Map.of("h", "missing"))));
         ControlState unencodable = state.withHost(new HostRecord("h".repeat(2000)));
         ControlState newest = SnapshotHistory.ofVersion(SnapshotHistory.NEWEST).state();
-ControlState lossy = newest.withVersions(newest.versions().withActive(5));
+        ControlState lossy = newest.withVersions(newest.versions().withActive(5));
         for (ControlState bad : List.of(undecodable, unencodable, lossy)) {
             assertThatThrownBy(() -> SnapshotCodec.encodeVerified(new Snapshot(bad, NO_SESSIONS)))
                     .isInstanceOf(WireFormatException.class);

@@ -1,5 +1,9 @@
 package io.ashlar.metadata.wire;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.machine.Tenants;
@@ -7,21 +11,17 @@ import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.wire.proto.Proto;
 import io.ashlar.metadata.wire.schema.ProtoCodec;
 import io.ashlar.metadata.wire.schema.ProtoFields;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Message;
-import java.nio.charset.StandardCharsets;
-import io.ashlar.metadata.wire.proto.Proto;
 
 /** The encoding does not limit the texts of a command, so the rules must. */
 class TextLimitsTest {
@@ -38,11 +38,12 @@ class TextLimitsTest {
                 ControlState state = tenants.state();
                 Command command = i % 2 == 0 ? commands.next(state) : samples.command();
                 if (tenants.cluster.apply(command) instanceof Outcome.Applied) {
-                    lengthened(message(command)).forEach((field, variant) -> {
-                        if (isStored(state, variant)) {
-                            unlimited.add(field);
-                        }
-                    });
+                    lengthened(message(command))
+                            .forEach((field, variant) -> {
+                                if (isStored(state, variant)) {
+                                    unlimited.add(field);
+                                }
+                            });
                 }
             }
         }
@@ -59,18 +60,30 @@ class TextLimitsTest {
     private static Map<String, Message> lengthened(Message message) {
         Map<String, Message> variants = new TreeMap<>();
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-            boolean isAbsent = field.isRepeated() ? message.getRepeatedFieldCount(field) == 0 : field.hasPresence() && !message.hasField(field);
+            boolean isAbsent =
+                    field.isRepeated()
+                            ? message.getRepeatedFieldCount(field) == 0
+                            : field.hasPresence() && !message.hasField(field);
             if (isAbsent) {
                 continue;
             }
-            Object value = field.isRepeated() ? message.getRepeatedField(field, 0) : message.getField(field);
-            Map<String, ?> values = switch (value) {
-                case String _ -> Map.of("", LONG);
-                case Message inner -> lengthened(inner);
-                default -> Map.of();
-            };
-            values.forEach((path, other) -> variants.put("." + field.getName() + path,
-                    (field.isRepeated() ? message.toBuilder().setRepeatedField(field, 0, other) : message.toBuilder().setField(field, other)).build()));
+            Object value =
+                    field.isRepeated()
+                            ? message.getRepeatedField(field, 0)
+                            : message.getField(field);
+            Map<String, ?> values =
+                    switch (value) {
+                        case String _ -> Map.of("", LONG);
+                        case Message inner -> lengthened(inner);
+                        default -> Map.of();
+                    };
+            values.forEach((path, other) ->
+                    variants.put(
+                            "." + field.getName() + path,
+                            (field.isRepeated()
+                                            ? message.toBuilder().setRepeatedField(field, 0, other)
+                                            : message.toBuilder().setField(field, other))
+                                    .build()));
         }
         return variants;
     }

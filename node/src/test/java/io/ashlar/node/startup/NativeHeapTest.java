@@ -1,12 +1,12 @@
 package io.ashlar.node.startup;
 
-import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -71,13 +71,15 @@ final class NativeHeapTest {
             NativeHeap.limitFreeMemory();
             allocateAndFree(bytes);
             long[] growth = new long[THREADS];
- try (var threads = Executors.newFixedThreadPool(THREADS)) {
+            try (var threads = Executors.newFixedThreadPool(THREADS)) {
                 for (int i = 0; i < THREADS; i++) {
                     long before = residentBytes();
- threads.submit(() -> allocateAndFree(bytes)).get();
- growth[i] = residentBytes() - before; } }
- Arrays.sort(growth);
- System.out.println(growth[THREADS / 2]);
+                    threads.submit(() -> allocateAndFree(bytes)).get();
+                    growth[i] = residentBytes() - before;
+                }
+            }
+            Arrays.sort(growth);
+            System.out.println(growth[THREADS / 2]);
         }
 
         private static void allocateAndFree(long bytes) {

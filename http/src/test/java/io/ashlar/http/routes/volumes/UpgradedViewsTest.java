@@ -1,29 +1,31 @@
 package io.ashlar.http.routes.volumes;
 
-import io.ashlar.common.version.Build;
-import io.ashlar.metadata.cluster.ClusterCommand;
-import io.ashlar.metadata.hosts.HostCommand;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.time.BootTimeClock;
+import io.ashlar.common.version.Build;
 import io.ashlar.http.routes.ApiFixture;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.testsupport.ManualShard;
 import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.views.ReportedSession;
 import io.ashlar.volume.views.ViewReporter;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A session that is open at the finalize may belong to a device that an earlier one has made. */
 class UpgradedViewsTest extends ApiFixture {
     private static final String HOST = "iqn.2027-01.test:a";
 
     @Test
-    void anIdleHostIsTakenToUseTheAnyHostVolumes() { createBeforeTheFinalize(); var node = new NodeId(1);
+    void anIdleHostIsTakenToUseTheAnyHostVolumes() {
+        createBeforeTheFinalize();
+        var node = new NodeId(1);
         var shard = new ManualShard();
         var reporter =
                 new ViewReporter(
@@ -51,7 +53,8 @@ class UpgradedViewsTest extends ApiFixture {
         createBeforeTheFinalize();
         finalizeUpgrade();
         String rollback = "/v1/volumes/db/snapshots/monday/rollback";
-        assertThat(failure(send("POST", rollback, "{}"), 409).message()).contains("(unknown)", "upgrade finalize");
+        assertThat(failure(send("POST", rollback, "{}"), 409).message())
+                .contains("(unknown)", "upgrade finalize");
         succeed("POST", "volumes/db/snapshots/monday/rollback?assumeDetached=true", "{}");
         succeed("POST", "volumes/db/snapshots/monday/rollback", "{}");
     }
@@ -67,7 +70,8 @@ class UpgradedViewsTest extends ApiFixture {
         }
         finalizeUpgrade();
         metadata.apply(fence);
-        assertThat(failure(send("DELETE", "/v1/hosts/" + HOST, ""), 409).code()).isEqualTo("stale_view");
+        assertThat(failure(send("DELETE", "/v1/hosts/" + HOST, ""), 409).code())
+                .isEqualTo("stale_view");
     }
 
     private void createBeforeTheFinalize() {
@@ -77,8 +81,13 @@ class UpgradedViewsTest extends ApiFixture {
     }
 
     private void finalizeUpgrade() {
-        metadata.state().nodes().values().forEach(node ->
-                metadata.apply(new ClusterCommand.Announce(new ClusterCommand.RegisterNode(node), Build.CURRENT)));
+        metadata.state()
+                .nodes()
+                .values()
+                .forEach(node ->
+                        metadata.apply(
+                                new ClusterCommand.Announce(
+                                        new ClusterCommand.RegisterNode(node), Build.CURRENT)));
         metadata.apply(new ClusterCommand.FinalizeUpgrade(6));
     }
 }

@@ -16,8 +16,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * A policy remembers the names of its volumes that are deleted or
- * renamed, and adds back a volume that is restored under such a name.
+ * A policy remembers the names of its volumes that are deleted or renamed, and adds back a volume
+ * that is restored under such a name.
  */
 public final class BackupMembership {
     private BackupMembership() {}
@@ -27,7 +27,7 @@ public final class BackupMembership {
      * under a project's local names.
      */
     public static ControlState tidied(ControlState before, ControlState after) {
-        if ( after.backups().policies().isEmpty()) {
+        if (after.backups().policies().isEmpty()) {
             return after;
         }
         SortedMap<VolumeId, ExternalBase> newBases =

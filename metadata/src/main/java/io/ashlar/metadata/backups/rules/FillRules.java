@@ -38,7 +38,7 @@ public final class FillRules {
                     Limits.EXTERNAL_BASES_MAX
                             + " volumes are being restored or imported already; wait for their jobs");
         }
-        
+
         Result created = step.nested(command.creation());
         VolumeId id = new VolumeId(step.state().nextVolumeId());
         VolumeRecord volume = created.state().volumes().get(id);

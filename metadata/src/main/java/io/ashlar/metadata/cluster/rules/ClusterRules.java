@@ -1,17 +1,17 @@
 package io.ashlar.metadata.cluster.rules;
 
-import io.ashlar.metadata.model.Command;
-import java.util.List;
 import static io.ashlar.metadata.cluster.rules.LayoutRules.keepingLayouts;
 
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.PoolLayout;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.rules.QosRules;
+import java.util.List;
 
 /** Passes each {@link ClusterCommand} to its rules. */
 public final class ClusterRules {

@@ -99,7 +99,8 @@ public class CodingRules {
     }
 
     /** A later primary's view includes the revision, so it places no fragment by an earlier one. */
-    public final Result report(Step step, ClusterCommand.ReportStripes command, boolean hasRemnants) {
+    public final Result report(
+            Step step, ClusterCommand.ReportStripes command, boolean hasRemnants) {
         Pool pool =
                 ofPrimary(
                         step,

@@ -44,13 +44,12 @@ public final class GroupRules {
 
     /** Reconfigures a group, and records where its log continues. */
     public static Result restart(Step step, ClusterCommand.ResumeGroup command) {
-        return 
-                withRestartPoint(
-                        step,
-                        reconfigure(step, command.change()),
-                        command.change().pg(),
-                        command.lastEpoch(),
-                        command.lastSequence());
+        return withRestartPoint(
+                step,
+                reconfigure(step, command.change()),
+                command.change().pg(),
+                command.lastEpoch(),
+                command.lastSequence());
     }
 
     static Result resume(Step step, ClusterCommand.ResumeGroup command) {
@@ -61,7 +60,6 @@ public final class GroupRules {
         Change change = command.change().change();
         if (group == null
                 || former == null
-                
                 || !(change instanceof Change.Lead || change instanceof Change.LeadAlone)) {
             return result;
         }

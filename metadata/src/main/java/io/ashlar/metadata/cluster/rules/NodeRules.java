@@ -300,7 +300,7 @@ final class NodeRules {
                                 .formatted(node, pool.name()));
             }
         }
-            state = state.withHistory(state.history().withRemoved(node));
+        state = state.withHistory(state.history().withRemoved(node));
         return step.applied(state.withoutNode(node));
     }
 

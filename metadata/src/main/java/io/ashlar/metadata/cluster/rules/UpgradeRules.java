@@ -7,16 +7,12 @@ import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.hosts.views.AssumedViews;
 import io.ashlar.metadata.jobs.rules.JobRules;
-import io.ashlar.metadata.jobs.rules.VolumeJobs;
-import io.ashlar.metadata.model.Command;
-import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 

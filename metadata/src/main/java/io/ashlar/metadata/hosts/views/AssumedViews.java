@@ -1,6 +1,5 @@
 package io.ashlar.metadata.hosts.views;
 
-import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.hosts.HeldLun;
 import io.ashlar.metadata.hosts.HostView;
@@ -12,6 +11,7 @@ import io.ashlar.metadata.hosts.ViewerId;
 import io.ashlar.metadata.model.SortedMaps;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.HostAccess;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,7 +19,9 @@ import java.util.stream.Stream;
 
 /**
  * The views with which format version 6 begins. Earlier versions did not record any, so each host
- * is assumed to have used its mapped volumes and those of its held LUNs. Any host may have used an any-host volume, so {@link #UNKNOWN_HOST} has a view of each. */
+ * is assumed to have used its mapped volumes and those of its held LUNs. Any host may have used an
+ * any-host volume, so {@link #UNKNOWN_HOST} has a view of each.
+ */
 public final class AssumedViews {
     /** Stands for the hosts that were not connected at the finalize. */
     static final ViewerId UNKNOWN_HOST = new ViewerId("(unknown)", ViewerId.ISCSI);
@@ -36,7 +38,13 @@ public final class AssumedViews {
         }
         book = book.withViewer(UNKNOWN_HOST, ofAnyHostVolumes(state, index));
         for (String host : book.fencedHosts()) {
-            book = withUnknownViews(book, host, HostView.begun(index, false).cutOffAt(index).withStatus(HostView.Status.STALE));
+            book =
+                    withUnknownViews(
+                            book,
+                            host,
+                            HostView.begun(index, false)
+                                    .cutOffAt(index)
+                                    .withStatus(HostView.Status.STALE));
         }
         // No host is known for the LUNs that were lost by every host, so these stay held.
         var held = new TreeMap<>(book.heldLuns());

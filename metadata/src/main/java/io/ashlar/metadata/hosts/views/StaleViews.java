@@ -58,7 +58,7 @@ public final class StaleViews {
         var change = new StateChange(step.state(), after);
         SortedSet<VolumeId> volumes = new TreeSet<>(change.remapped());
         volumes.addAll(rule.withOtherAvailability());
- rule.assumeViewsOfFenced();
+        rule.assumeViewsOfFenced();
         for (String initiator : rule.withOtherIdentity()) {
             rule.book.viewersOf(initiator).values().forEach(each -> volumes.addAll(each.volumes()));
             rule.checkLuns(initiator);

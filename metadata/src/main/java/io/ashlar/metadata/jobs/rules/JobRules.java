@@ -305,8 +305,7 @@ public final class JobRules {
     }
 
     static ControlState with(ControlState state, JobRecord job) {
-        return state.withJobs(
-                state.jobs().with(job, each -> projectOf(state, each)));
+        return state.withJobs(state.jobs().with(job, each -> projectOf(state, each)));
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.jobs.rules;
 
-import java.util.function.BiPredicate;
 import io.ashlar.metadata.cluster.GroupSet;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.jobs.JobCommand;
@@ -18,6 +17,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.List;
+import java.util.function.BiPredicate;
 
 /**
  * Commands that move a volume to another pool (ADR 18). Frozen layers are copied one after the
@@ -130,7 +130,10 @@ public final class PoolMoveRules {
     }
 
     /** As above, with the test of whether a move must not complete yet. */
-    public static Result finish(Step step, JobCommand.FinishLayer command, BiPredicate<ControlState, MovePool> mustWait) {
+    public static Result finish(
+            Step step,
+            JobCommand.FinishLayer command,
+            BiPredicate<ControlState, MovePool> mustWait) {
         ControlState state = step.state();
         JobRecord job = state.jobs().all().get(command.job());
         if (job == null || !job.isOpen() || !(job.kind() instanceof MovePool move)) {
@@ -148,9 +151,7 @@ public final class PoolMoveRules {
         if (!left.isEmpty() || volume == null) {
             return step.applied(state);
         }
-        MovePool copied =
-                mustWait.test(state, move) ? move.onCopied().released()
-                        : move.onCopied();
+        MovePool copied = mustWait.test(state, move) ? move.onCopied().released() : move.onCopied();
         state = round(step, state, further, copied);
         boolean isWhole = copied.due(volume) == 0 && PoolMoves.isHeld(state, volume);
         return step.applied(

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.legacy.formats;
 
-import io.ashlar.metadata.legacy.CommandVersions;
 import io.ashlar.codegen.Variants;
 import io.ashlar.codegen.Variants.Tag;
 import io.ashlar.common.VolumeId;
@@ -20,6 +19,7 @@ import io.ashlar.metadata.cluster.Placement;
 import io.ashlar.metadata.health.HealthCommand;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.legacy.CommandVersions;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
@@ -186,8 +186,7 @@ final class CommandCodec {
     private final Function<ByteBuf, Command> laterReader;
 
     /** Takes the codec of later commands, which those of version 1 can enclose. */
-    CommandCodec(
-            BiConsumer<ByteBuf, Command> laterWriter, Function<ByteBuf, Command> laterReader) {
+    CommandCodec(BiConsumer<ByteBuf, Command> laterWriter, Function<ByteBuf, Command> laterReader) {
         this.laterWriter = laterWriter;
         this.laterReader = laterReader;
     }
@@ -195,7 +194,8 @@ final class CommandCodec {
     void write(ByteBuf out, Command command) {
         Format5.checkVersion(command);
         switch (command) {
-            case Command c when CommandVersions.ofKind(c) > 1 -> laterWriter.accept(out.writeByte(PROTOBUF), c);
+            case Command c when CommandVersions.ofKind(c) > 1 ->
+                    laterWriter.accept(out.writeByte(PROTOBUF), c);
             case ClusterCommand.RegisterNode(var node) ->
                     writeNode(
                             out,

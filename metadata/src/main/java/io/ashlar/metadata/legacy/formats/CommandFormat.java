@@ -1,11 +1,11 @@
 package io.ashlar.metadata.legacy.formats;
 
-import io.ashlar.metadata.wire.schema.ProtoFields;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.wire.proto.Proto;
+import io.ashlar.metadata.wire.schema.ProtoFields;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.Collections;

@@ -9,14 +9,14 @@ import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.NewerFormatException;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.SessionImage;
+import io.ashlar.metadata.model.SessionImage.Session;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.wire.proto.Format5Proto;
 import io.ashlar.metadata.wire.schema.ProtoFields;
 import io.netty.buffer.ByteBuf;
 import java.util.Collections;
 import java.util.TreeMap;
 import java.util.UUID;
-import io.ashlar.metadata.model.SessionImage.Session;
-import io.ashlar.metadata.wire.proto.Format5Proto;
 
 /**
  * Reads commands and snapshots of format versions 1 to 5, and writes those of version 5.
@@ -78,7 +78,8 @@ public final class Format5 {
     public static ControlState readState(ByteBuf in, int version) {
         ControlState state = ControlStateCodec.read(in, version);
         return version >= ControlStateCodec.VERSION_WITH_PROTOBUF
-                ? ProtoMapper.readState(ProtoFields.read(in, Format5Proto.State.parser())).addTo(state)
+                ? ProtoMapper.readState(ProtoFields.read(in, Format5Proto.State.parser()))
+                        .addTo(state)
                 : state;
     }
 
@@ -104,7 +105,9 @@ public final class Format5 {
             long lastIndex = Wire.readLong(in);
             long settledBelow = Wire.readLong(in);
             TreeMap<Long, Outcome> results = new TreeMap<>();
-            for (int j = Wire.readCount(in, SessionImage.RESULTS_MAX, RESULT_BYTES_MIN); j > 0; j--) {
+            for (int j = Wire.readCount(in, SessionImage.RESULTS_MAX, RESULT_BYTES_MIN);
+                    j > 0;
+                    j--) {
                 long sequence = Wire.readLong(in);
                 if (results.put(sequence, OutcomeCodec.read(in)) != null) {
                     throw new WireFormatException("sequence " + sequence + " is there twice");

@@ -1,6 +1,8 @@
 package io.ashlar.metadata.legacy.formats;
 
 import com.google.protobuf.ByteString;
+import io.ashlar.codegen.ProtoMapping;
+import io.ashlar.codegen.ProtoMapping.Root;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.backups.BackupCommand;
@@ -14,21 +16,24 @@ import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.wire.proto.Format5Proto;
+import io.ashlar.metadata.wire.proto.Proto;
 import io.ashlar.metadata.wire.schema.NestedCommands;
 import io.ashlar.metadata.wire.schema.ProtoSchema;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.ashlar.codegen.ProtoMapping;
-import io.ashlar.codegen.ProtoMapping.Root;
-import io.ashlar.metadata.wire.proto.Format5Proto;
-import io.ashlar.metadata.wire.proto.Proto;
 
-/** Adds the {@link StateSection} to {@link ProtoSchema}, and encodes nested commands as version 5. */
+/**
+ * Adds the {@link StateSection} to {@link ProtoSchema}, and encodes nested commands as version 5.
+ */
 @ProtoMapping(
         base = ProtoSchema.class,
         roots = {
-            @Root(type = Command.class, message = Proto.Command.class, cases = {
+            @Root(
+                    type = Command.class,
+                    message = Proto.Command.class,
+                    cases = {
                         AccessCommand.class,
                         BackupCommand.class,
                         ClusterCommand.class,
@@ -60,8 +65,9 @@ import io.ashlar.metadata.wire.proto.Proto;
                         "locks=io.ashlar.metadata.locks.LockBook.EMPTY",
                         "failover=io.ashlar.metadata.model.FailoverMode.AUTO"
                     }),
-
-            @ProtoMapping.Fields(of = Proto.NodeDevice.class, renamed = {"key=device", "value=node"}),
+            @ProtoMapping.Fields(
+                    of = Proto.NodeDevice.class,
+                    renamed = {"key=device", "value=node"}),
             @ProtoMapping.Fields(of = Format5Proto.Holder.class, renamed = "key=device")
         })
 final class Format5Schema {

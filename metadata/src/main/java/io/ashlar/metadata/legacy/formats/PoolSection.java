@@ -1,7 +1,5 @@
 package io.ashlar.metadata.legacy.formats;
 
-import io.ashlar.metadata.wire.schema.ProtoFields;
-import io.ashlar.metadata.wire.schema.ProtoSchema;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
@@ -19,6 +17,8 @@ import io.ashlar.metadata.cluster.PoolDamage;
 import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.cluster.RestartPoints;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.wire.schema.ProtoFields;
+import io.ashlar.metadata.wire.schema.ProtoSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,5 @@
 package io.ashlar.metadata.legacy.formats;
 
-import io.ashlar.metadata.hosts.HeldLun;
-import io.ashlar.metadata.hosts.MappingTarget;
-import io.ashlar.metadata.wire.schema.ProtoFields;
-import io.ashlar.metadata.wire.schema.ProtoSchema;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
@@ -23,7 +19,9 @@ import io.ashlar.metadata.cluster.ScrubMark;
 import io.ashlar.metadata.cluster.SiteBook;
 import io.ashlar.metadata.health.EventLog;
 import io.ashlar.metadata.health.NotificationChannel;
+import io.ashlar.metadata.hosts.HeldLun;
 import io.ashlar.metadata.hosts.MappingBook;
+import io.ashlar.metadata.hosts.MappingTarget;
 import io.ashlar.metadata.locks.LockBook;
 import io.ashlar.metadata.mirrors.Mirror;
 import io.ashlar.metadata.mirrors.MirrorBook;
@@ -40,6 +38,8 @@ import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.volumes.SnapshotRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.metadata.volumes.VolumeTraits;
+import io.ashlar.metadata.wire.schema.ProtoFields;
+import io.ashlar.metadata.wire.schema.ProtoSchema;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -200,11 +200,22 @@ record StateSection(
             SortedMap<VolumeId, MappingBook.Source> snapshotViews,
             SortedMap<String, List<HeldLun>> heldLuns) {
         static OfMappings of(MappingBook book) {
-            return new OfMappings(book.modes(), book.fencedHosts(), book.freedLuns(), book.snapshotViews(), book.heldLuns());
+            return new OfMappings(
+                    book.modes(),
+                    book.fencedHosts(),
+                    book.freedLuns(),
+                    book.snapshotViews(),
+                    book.heldLuns());
         }
 
         MappingBook value() {
-            return new MappingBook(modes, fencedHosts, freedLuns, snapshotViews, heldLuns, MappingBook.EMPTY.viewers());
+            return new MappingBook(
+                    modes,
+                    fencedHosts,
+                    freedLuns,
+                    snapshotViews,
+                    heldLuns,
+                    MappingBook.EMPTY.viewers());
         }
     }
 

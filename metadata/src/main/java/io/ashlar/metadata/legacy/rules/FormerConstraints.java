@@ -23,13 +23,15 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ProjectUsage;
 import io.ashlar.metadata.volumes.VolumeTable;
 import io.ashlar.metadata.volumes.VolumeTotals.Sum;
+
 /** The rules that held for every command in format versions 2 to 4. Each version added some. */
 final class FormerConstraints {
     /** Counts neither the snapshots from before a shrink, nor deleted ancestors apart. */
     private static final ProjectQuotas QUOTAS_OF_VERSION_2 =
             new ProjectQuotas() {
                 @Override
-                protected ProjectAmounts quotasFor(Step step, Command command, String project, ProjectAmounts quotas) {
+                protected ProjectAmounts quotasFor(
+                        Step step, Command command, String project, ProjectAmounts quotas) {
                     return quotas;
                 }
 
@@ -38,16 +40,26 @@ final class FormerConstraints {
                     VolumeTable volumes = state.volumeTable().ofProject(project);
                     return new ProjectUsage(
                             amounts(volumes, Sum.LIVE_BLOCKS, Sum.LIVE_VOLUMES, Sum.LIVE_SNAPSHOTS),
-                            amounts(volumes, Sum.TRASHED_BLOCKS, Sum.TRASHED_VOLUMES, Sum.TRASHED_SNAPSHOTS),
+                            amounts(
+                                    volumes,
+                                    Sum.TRASHED_BLOCKS,
+                                    Sum.TRASHED_VOLUMES,
+                                    Sum.TRASHED_SNAPSHOTS),
                             ProjectAmounts.ZERO);
                 }
             };
 
     private FormerConstraints() {}
 
-    private static ProjectAmounts amounts(VolumeTable table, Sum blocks, Sum volumes, Sum snapshots) {
+    private static ProjectAmounts amounts(
+            VolumeTable table, Sum blocks, Sum volumes, Sum snapshots) {
         return new ProjectAmounts(
-                ProjectUsage.bytes(table.total(blocks)), table.total(volumes), table.total(snapshots), 0, 0, 0);
+                ProjectUsage.bytes(table.total(blocks)),
+                table.total(volumes),
+                table.total(snapshots),
+                0,
+                0,
+                0);
     }
 
     static ControlState enforced(Step step, Command command, ControlState changed) {
@@ -62,7 +74,8 @@ final class FormerConstraints {
         return version >= 4 ? ofVersion4(step, command, after) : after;
     }
 
-    private static ControlState ofVersion2(Step step, Command command, ControlState changed, int version) {
+    private static ControlState ofVersion2(
+            Step step, Command command, ControlState changed, int version) {
         ControlState before = step.state();
         ControlState after = SnapshotViews.tidied(new StateChange(before, changed));
         after = ProjectRules.tidied(before, after);
@@ -81,7 +94,8 @@ final class FormerConstraints {
         return after;
     }
 
-    private static ControlState ofVersion3(Step step, Command command, ControlState changed, int version) {
+    private static ControlState ofVersion3(
+            Step step, Command command, ControlState changed, int version) {
         ControlState after = VolumeJobs.tidied(new StateChange(step.state(), changed));
         after = SettingRules.recorded(command, new StateChange(step.state(), after));
         after = LockConstraints.recorded(new StateChange(step.state(), after));

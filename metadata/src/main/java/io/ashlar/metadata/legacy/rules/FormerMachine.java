@@ -64,7 +64,8 @@ public final class FormerMachine implements Step.Machine {
     public static ControlState finalized(ControlState state) {
         return state.versions().isTooOldToServe()
                 ? VolumeJobs.withoutOrphans(
-                        state.withVersions(state.versions().withActive(FormatVersion.PREVIOUS.number())))
+                        state.withVersions(
+                                state.versions().withActive(FormatVersion.PREVIOUS.number())))
                 : state;
     }
 
@@ -82,7 +83,8 @@ public final class FormerMachine implements Step.Machine {
         int version = version(step);
         int needed = CommandVersions.of(command);
         if (needed > version) {
-            throw new Rejection(Outcome.Reason.VERSION, NewerFormatException.refusal(needed, version));
+            throw new Rejection(
+                    Outcome.Reason.VERSION, NewerFormatException.refusal(needed, version));
         }
         if (version >= 3) {
             SizeLimits.check(command);
@@ -93,7 +95,9 @@ public final class FormerMachine implements Step.Machine {
                     case 3 -> ofVersion3(step, command);
                     default -> ofVersion2(step, command);
                 };
-        return command instanceof AccessCommand.Administer ? result : constrain(step, command, result);
+        return command instanceof AccessCommand.Administer
+                ? result
+                : constrain(step, command, result);
     }
 
     /** Version 2 also checks quotas on the intermediate state. */
@@ -114,13 +118,18 @@ public final class FormerMachine implements Step.Machine {
         Result result = today.apply(step, command);
         ControlState after = result.state();
         return switch (command) {
-            case ClusterCommand.FinalizeUpgrade(int format) when format > version(step) && format >= 3 ->
+            case ClusterCommand.FinalizeUpgrade(int format)
+                    when format > version(step) && format >= 3 ->
                     result.with(VolumeJobs.withoutOrphans(after));
             // A schedule did not keep its volumes that are in the trash.
             case SnapshotCommand.SetSchedule(var wanted) -> {
                 var stored = Objects.requireNonNull(after.schedules().get(wanted.name()));
-                yield result.with(after.withSchedules(
-                        SortedMaps.with(after.schedules(), wanted.name(), stored.withVolumes(wanted.volumes()))));
+                yield result.with(
+                        after.withSchedules(
+                                SortedMaps.with(
+                                        after.schedules(),
+                                        wanted.name(),
+                                        stored.withVolumes(wanted.volumes()))));
             }
             default -> result;
         };
@@ -139,7 +148,8 @@ public final class FormerMachine implements Step.Machine {
             case LockCommand.DelayChange c -> Version3Locks.delay(step, c);
             case LockCommand.AdvanceLockClock c -> Version3Locks.advance(step, c);
             case LockCommand.VoteRelease c -> Version3Locks.vote(step, c);
-            case MirrorCommand.ChangeMirror c -> MirrorRules.change(step, c, FormerMirrorEdits.Version3::new);
+            case MirrorCommand.ChangeMirror c ->
+                    MirrorRules.change(step, c, FormerMirrorEdits.Version3::new);
             default -> ofVersion4(step, command);
         };
     }
@@ -148,14 +158,17 @@ public final class FormerMachine implements Step.Machine {
     private Result ofVersion2(Step step, Command command) {
         Result result =
                 switch (command) {
-                    case MirrorCommand.ChangeMirror c -> MirrorRules.change(step, c, FormerMirrorEdits.Version2::new);
+                    case MirrorCommand.ChangeMirror c ->
+                            MirrorRules.change(step, c, FormerMirrorEdits.Version2::new);
                     case ProjectCommand.InProject c -> ProjectScope.confined(step, c);
-                    case VolumeCommand.ChangeReservations c -> ReservationCommands.change(step, c, UnaryOperator.identity());
+                    case VolumeCommand.ChangeReservations c ->
+                            ReservationCommands.change(step, c, UnaryOperator.identity());
                     default -> ofVersion3(step, command);
                 };
         return switch (command) {
             case AccessCommand.Administer(var request, _) -> withoutProject(result, request);
-            case AccessCommand.ConcludeRequest(var request, _, _) -> withoutProject(result, request);
+            case AccessCommand.ConcludeRequest(var request, _, _) ->
+                    withoutProject(result, request);
             case ClusterCommand.FinalizeUpgrade _ -> result;
             default -> withOldestJobsEvicted(step.state().jobs(), result);
         };
@@ -165,8 +178,12 @@ public final class FormerMachine implements Step.Machine {
     private static Result withoutProject(Result result, AdminRequest request) {
         Administration next = result.state().administration().withDisplacedAudit(List.of());
         DoneRequest done = next.requests().get(request.key());
-        return result.with(result.state().withAdministration(
-                done == null ? next : next.with(request.key(), done.withProject(""))));
+        return result.with(
+                result.state()
+                        .withAdministration(
+                                done == null
+                                        ? next
+                                        : next.with(request.key(), done.withProject(""))));
     }
 
     @SuppressWarnings("ReferenceEquality") // an unchanged component is the same instance

@@ -3,6 +3,8 @@ package io.ashlar.metadata.legacy.rules;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.locks.LockBook;
 import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorExtras;
+import io.ashlar.metadata.mirrors.MirrorLimits;
 import io.ashlar.metadata.mirrors.rules.MirrorEdit;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
@@ -10,8 +12,7 @@ import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.Set;
 import java.util.UUID;
-import io.ashlar.metadata.mirrors.MirrorExtras;
-import io.ashlar.metadata.mirrors.MirrorLimits;
+
 /** How a command changed a mirror before format version 4. */
 final class FormerMirrorEdits {
     private FormerMirrorEdits() {}

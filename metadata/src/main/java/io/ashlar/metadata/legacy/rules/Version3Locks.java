@@ -35,7 +35,8 @@ final class Version3Locks {
             if (before.pools().get(id) instanceof Pool former
                     && change.after().pools().get(id) instanceof Pool pool
                     && pool.isWeakerThan(former)) {
-                throw new Rejection(Outcome.Reason.LOCKED, "pool " + pool.name() + " has locked snapshots");
+                throw new Rejection(
+                        Outcome.Reason.LOCKED, "pool " + pool.name() + " has locked snapshots");
             }
         }
         if (before.locks().settings().isClusterLocked()
@@ -46,7 +47,8 @@ final class Version3Locks {
 
     /** A change replaced only one with the same description. */
     static Result delay(Step step, LockCommand.DelayChange command) {
-        return DelayedChanges.queue(step, command, (other, description) -> other.description().equals(description));
+        return DelayedChanges.queue(
+                step, command, (other, description) -> other.description().equals(description));
     }
 
     /** No due change dropped another. */
@@ -55,7 +57,11 @@ final class Version3Locks {
         LockBook book = state.locks();
         var due = book.pending().stream().filter(change -> book.hasPassed(change.due())).toList();
         for (LockBook.PendingChange change : due) {
-            state = DelayedChanges.undelayed(step.on(DelayedChanges.without(state, due::contains)), change.change()).state();
+            state =
+                    DelayedChanges.undelayed(
+                                    step.on(DelayedChanges.without(state, due::contains)),
+                                    change.change())
+                            .state();
         }
         return step.applied(state);
     }
@@ -65,15 +71,27 @@ final class Version3Locks {
         ControlState state = step.state();
         List<NodeId> servers = state.servers().stream().map(NodeRecord::id).toList();
         if (!servers.contains(command.node())) {
-            throw Rejection.invalid(command.node() + " is no server of this cluster; run this on one");
+            throw Rejection.invalid(
+                    command.node() + " is no server of this cluster; run this on one");
         }
         LockBook book = state.locks();
         List<LockBook.ReleaseVote> votes = new ArrayList<>(book.votes());
-        votes.removeIf(vote -> vote.node().equals(command.node()) || !servers.contains(vote.node()));
-        votes.add(new LockBook.ReleaseVote(command.node(), command.volume(), book.after(command.millis(), LockRules.VOTE_MILLIS)));
-        long missing = servers.size() / 2 + 1 - votes.stream().filter(vote -> vote.volume().equals(command.volume())).count();
+        votes.removeIf(
+                vote -> vote.node().equals(command.node()) || !servers.contains(vote.node()));
+        votes.add(
+                new LockBook.ReleaseVote(
+                        command.node(),
+                        command.volume(),
+                        book.after(command.millis(), LockRules.VOTE_MILLIS)));
+        long missing =
+                servers.size() / 2
+                        + 1
+                        - votes.stream()
+                                .filter(vote -> vote.volume().equals(command.volume()))
+                                .count();
         return missing > 0
                 ? step.applied(state.withLocks(book.withVotes(votes)), missing)
-                : step.applied(state.withLocks(LockRules.released(book.withVotes(List.of()), command)));
+                : step.applied(
+                        state.withLocks(LockRules.released(book.withVotes(List.of()), command)));
     }
 }

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.locks.rules;
 
 import io.ashlar.metadata.cluster.ClusterCommand;
-import java.util.function.BiPredicate;
 import io.ashlar.metadata.locks.LockBook;
 import io.ashlar.metadata.locks.LockBook.PendingChange;
 import io.ashlar.metadata.locks.LockCommand;
@@ -20,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /** Queues, cancels, drops and applies the changes that the cluster lock delays. */
@@ -40,7 +40,10 @@ public final class DelayedChanges {
     /**
      * @param isReplaced tests a queued change of the same project, given the new one's description
      */
-    public static Result queue(Step step, LockCommand.DelayChange command, BiPredicate<PendingChange, String> isReplaced) {
+    public static Result queue(
+            Step step,
+            LockCommand.DelayChange command,
+            BiPredicate<PendingChange, String> isReplaced) {
         if (!(step.attempt(trial -> trial.apply(command.change())).outcome()
                         instanceof Outcome.Rejected(_, var reason, String description))
                 || reason != Reason.DELAYED) {
@@ -55,8 +58,7 @@ public final class DelayedChanges {
         }
         String project = projectOf(command.change());
         pending.removeIf(other ->
-                projectOf(other.change()).equals(project)
-                        && isReplaced.test(other, description));
+                projectOf(other.change()).equals(project) && isReplaced.test(other, description));
         long ofProjects =
                 pending.stream().filter(other -> !projectOf(other.change()).isEmpty()).count();
         boolean isFull =
@@ -111,9 +113,8 @@ public final class DelayedChanges {
                 book.pending().stream().filter(change -> book.hasPassed(change.due())).toList();
         for (PendingChange change : due) {
             // One change can drop the next.
-            if ( state.locks().pending().contains(change)) {
-                ControlState rest =
-                        without(state, change::equals);
+            if (state.locks().pending().contains(change)) {
+                ControlState rest = without(state, change::equals);
                 state = undelayed(step.on(rest), change.change()).state();
             }
         }

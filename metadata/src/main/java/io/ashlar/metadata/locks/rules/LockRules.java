@@ -47,7 +47,8 @@ public final class LockRules {
             case LockCommand.DelayChange c -> DelayedChanges.delay(step, c);
             case LockCommand.CancelChange c -> DelayedChanges.cancel(step, c.id());
             case LockCommand.VoteRelease c -> vote(step, c);
-            case LockCommand.AdvanceLockClock c -> step.applied(DelayedChanges.withDue(advanced(step, c)));
+            case LockCommand.AdvanceLockClock c ->
+                    step.applied(DelayedChanges.withDue(advanced(step, c)));
         };
     }
 
@@ -163,9 +164,8 @@ public final class LockRules {
         }
         LockBook book = state.locks();
         List<ReleaseVote> votes = new ArrayList<>(book.votes());
-        
-        Predicate<ReleaseVote> isOnThis =
-                vote ->  vote.volume().equals(command.volume());
+
+        Predicate<ReleaseVote> isOnThis = vote -> vote.volume().equals(command.volume());
         votes.removeIf(vote ->
                 (vote.node().equals(command.node()) && isOnThis.test(vote))
                         || !voters.contains(vote.node()));
@@ -199,19 +199,19 @@ public final class LockRules {
 
     /** Ends the locks that a vote is about. */
     public static LockBook released(LockBook book, LockCommand.VoteRelease command) {
-        return 
-                command.volume()
-                        .map(volume ->
-                                book.with(volume, Collections.emptySortedMap())
-                                        .withTrash(SortedMaps.without(book.trash(), volume))
-                                        )
-                        .orElse(
-                                LockBook.EMPTY
-                                        .withClockMillis(book.clockMillis())
-                                        .withSettings(book.settings().withoutClusterLock()));
+        return command.volume()
+                .map(volume ->
+                        book.with(volume, Collections.emptySortedMap())
+                                .withTrash(SortedMaps.without(book.trash(), volume)))
+                .orElse(
+                        LockBook.EMPTY
+                                .withClockMillis(book.clockMillis())
+                                .withSettings(book.settings().withoutClusterLock()));
     }
 
-    /** A step on the state with the later clock, and without the locks and votes that have ended. */
+    /**
+     * A step on the state with the later clock, and without the locks and votes that have ended.
+     */
     public static Step advanced(Step step, LockCommand.AdvanceLockClock command) {
         LockBook former = step.state().locks();
         if (command.expectedMillis() != former.clockMillis()) {

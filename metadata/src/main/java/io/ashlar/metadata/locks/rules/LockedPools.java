@@ -1,8 +1,5 @@
 package io.ashlar.metadata.locks.rules;
 
-import io.ashlar.metadata.model.Outcome;
-import io.ashlar.metadata.rules.Rejection;
-import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.common.ErasureCode;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
@@ -14,6 +11,9 @@ import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.rules.Rejection;
+import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -96,8 +96,10 @@ public final class LockedPools {
             for (int id : of(before)) {
                 Pool pool = before.pools().get(id);
                 if (pool != null && losesVoters(command, pool, before, change.after())) {
-                    throw new Rejection(Outcome.Reason.LOCKED, "pool %s has locked snapshots, and too few voters might remain to read them after failures; add nodes first, keep the voters, or wait until the locks end"
-                            .formatted(pool.name()));
+                    throw new Rejection(
+                            Outcome.Reason.LOCKED,
+                            "pool %s has locked snapshots, and too few voters might remain to read them after failures; add nodes first, keep the voters, or wait until the locks end"
+                                    .formatted(pool.name()));
                 }
             }
         }

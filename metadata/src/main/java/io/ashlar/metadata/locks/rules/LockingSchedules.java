@@ -33,9 +33,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * Runs the schedules that lock their snapshots, and keeps room for them.
- */
+/** Runs the schedules that lock their snapshots, and keeps room for them. */
 public final class LockingSchedules {
     /** The most snapshot slots of a volume that are reserved under the cluster lock. */
     private static final int VOLUME_RESERVE_MAX = Limits.SNAPSHOTS_PER_VOLUME_MAX / 4;

@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Recognizes the changes that the cluster lock delays. */
 public final class Weakening {
@@ -33,7 +32,10 @@ public final class Weakening {
 
     /** More frequent backups push older ones out of the retention sooner. */
     private static Optional<String> fasterRotation(StateChange change) {
-        return first("backup policy", change.before().backups().policies(), change.after().backups().policies(),
+        return first(
+                "backup policy",
+                change.before().backups().policies(),
+                change.after().backups().policies(),
                 (was, is) -> is.settings().usualSeconds() < was.settings().usualSeconds());
     }
 
@@ -130,7 +132,6 @@ public final class Weakening {
                 || (was.everySeconds() != 0
                         && (is.everySeconds() != was.everySeconds()
                                 || is.atSeconds() != was.atSeconds()))
-                
                 || isLower(is.bytesPerSecond(), was.bytesPerSecond())
                 || keepsLess(is.keep(), was.keep())
                 || (was.selection().hasCriteria()

@@ -1,15 +1,15 @@
 package io.ashlar.metadata.mirrors.rules;
 
-import io.ashlar.metadata.locks.LockBook;
-import io.ashlar.metadata.mirrors.MirrorExtras;
-import io.ashlar.metadata.model.Limits;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.hosts.MappingBook;
+import io.ashlar.metadata.locks.LockBook;
 import io.ashlar.metadata.mirrors.Mirror;
 import io.ashlar.metadata.mirrors.Mirror.Role;
+import io.ashlar.metadata.mirrors.MirrorExtras;
 import io.ashlar.metadata.mirrors.MirrorLimits;
 import io.ashlar.metadata.mirrors.MirrorPoint;
 import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.rules.Refusals;
@@ -138,7 +138,8 @@ public class MirrorEdit {
     /** Freezes the volumes as a new point. */
     void addPoint(UUID id, long millis, Set<VolumeId> volumes, boolean isAbandoned) {
         require(before.point(id).isEmpty(), Reason.EXISTS, "the point exists already; try again");
-        requireRoom( next.points.size() < MirrorLimits.POINTS_MAX,
+        requireRoom(
+                next.points.size() < MirrorLimits.POINTS_MAX,
                 Reason.IN_USE,
                 "moves between pools hold back too many points; wait until they have finished");
         String name =
@@ -329,7 +330,8 @@ public class MirrorEdit {
         for (VolumeId id : dropped) {
             VolumeRecord copy = state.volumes().get(id);
             if (copy != null) {
- keepAsFormerCopy(copy); }
+                keepAsFormerCopy(copy);
+            }
         }
         while (next.extras.formerCopies.size() > MirrorLimits.FORMER_COPIES_MAX) {
             next.extras.formerCopies.pollFirstEntry();
@@ -348,7 +350,10 @@ public class MirrorEdit {
 
     /** Only a worker's points are conditional on the revision. */
     protected void recordRequest(UUID point) {
-        requireRoom(next.extras.requested.size() < MirrorLimits.REQUESTED_MAX, Reason.IN_USE, MirrorRules.TOO_MANY_POINTS);
+        requireRoom(
+                next.extras.requested.size() < MirrorLimits.REQUESTED_MAX,
+                Reason.IN_USE,
+                MirrorRules.TOO_MANY_POINTS);
         next.extras.requested.add(point);
     }
 

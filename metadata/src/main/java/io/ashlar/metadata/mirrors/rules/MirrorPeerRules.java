@@ -2,7 +2,6 @@ package io.ashlar.metadata.mirrors.rules;
 
 import io.ashlar.metadata.mirrors.MirrorBook;
 import io.ashlar.metadata.mirrors.MirrorCommand;
-import io.ashlar.metadata.mirrors.MirrorLimits;
 import io.ashlar.metadata.mirrors.MirrorPeer;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
@@ -10,7 +9,6 @@ import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.MirrorQueries;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -111,7 +111,8 @@ public final class MirrorRules {
         return step.applied(state.withMirrors(book.with(edit.next.done())));
     }
 
-    public static Result change(Step step, MirrorCommand.ChangeMirror command, MirrorEdit.Factory edits) {
+    public static Result change(
+            Step step, MirrorCommand.ChangeMirror command, MirrorEdit.Factory edits) {
         MirrorBook book = step.state().mirrors();
         Mirror mirror = book.withId(command.mirror()).orElse(null);
         if (mirror == null) {
@@ -418,8 +419,8 @@ public final class MirrorRules {
     }
 
     private static void requireTexts(MirrorEdit edit, String... texts) {
-        edit.requireRoom(Stream.of(texts)
-                                .allMatch(text -> text.length() <= MirrorLimits.TEXT_MAX),
+        edit.requireRoom(
+                Stream.of(texts).allMatch(text -> text.length() <= MirrorLimits.TEXT_MAX),
                 Reason.INVALID,
                 "a message has more than " + MirrorLimits.TEXT_MAX + " characters; shorten it");
     }

@@ -26,7 +26,8 @@ final class MirrorTransferRules {
 
     static void addCopy(MirrorEdit edit, MirrorChange.AddCopy change) {
         edit.requireRole(Role.DESTINATION);
-        edit.requireRoom(edit.next.volumes.size() < MirrorLimits.MEMBERS_MAX,
+        edit.requireRoom(
+                edit.next.volumes.size() < MirrorLimits.MEMBERS_MAX,
                 Reason.INVALID,
                 "it has too many copies of volumes that were replaced; delete it, and create it again");
         Step step = edit.step();
@@ -44,14 +45,15 @@ final class MirrorTransferRules {
                         && change.incremental().containsAll(incoming.bases().keySet())
                         && volumes.containsAll(incoming.bases().keySet())
                         && (incoming.snapshot().isEmpty() || volumes.size() == 1));
-        edit.requireRoom(volumes.size() <= Limits.VOLUMES_PER_MIRROR_MAX,
+        edit.requireRoom(
+                volumes.size() <= Limits.VOLUMES_PER_MIRROR_MAX,
                 Reason.INVALID,
                 "the peer's point has too many volumes; take some out there");
         for (var each : incoming.attributes().entrySet()) {
             MirrorAttributeRules.check(edit, each.getKey(), each.getValue());
         }
         edit.cancelTransfer();
-        if ( incoming.snapshot().isEmpty()) {
+        if (incoming.snapshot().isEmpty()) {
             deleteUnusedCopies(edit, volumes);
         }
         Optional<MirrorPoint> common = change.transfer().base().flatMap(edit.before::point);
@@ -82,7 +84,7 @@ final class MirrorTransferRules {
     private static void deleteUnusedCopies(MirrorEdit edit, Set<VolumeId> needed) {
         Set<VolumeId> kept = new TreeSet<>(edit.next.volumes.keySet());
         kept.removeIf(id -> !needed.contains(id) && edit.hasNoData(id));
- edit.dropIncompleteCopies(kept);
+        edit.dropIncompleteCopies(kept);
     }
 
     private static Mirror.Transfer running(MirrorEdit edit, UUID stream) {

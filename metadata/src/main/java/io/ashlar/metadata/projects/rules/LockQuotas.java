@@ -133,7 +133,8 @@ public final class LockQuotas {
         if (locksTooMuch(change, project, quotas.plus(needed))) {
             return " would have more locked snapshots than its quotas allow; wait until locks end";
         }
-        String text = "'s locking schedules would need %s %s, and its quota is %s; lower the schedules' --keep or their lock duration";
+        String text =
+                "'s locking schedules would need %s %s, and its quota is %s; lower the schedules' --keep or their lock duration";
         if (needed.snapshots() > Math.max(quotas.snapshots(), former.snapshots())) {
             return text.formatted(needed.snapshots(), "snapshots", quotas.snapshots());
         }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Deleting a volume frees its quota at once, although the trash still holds its data. So that
  * repeated creation and deletion cannot fill the cluster, the usage with the trash is limited to
- * twice the quota. Deleted ancestors do not count toward that limit: the
- * control loop flattens their clones instead, and a much higher limit applies while it has not.
+ * twice the quota. Deleted ancestors do not count toward that limit: the control loop flattens
+ * their clones instead, and a much higher limit applies while it has not.
  */
 public class ProjectQuotas {
     private enum Resource {
@@ -67,7 +67,8 @@ public class ProjectQuotas {
             String excess =
                     project == null
                             ? null
-                            : excess(quotasFor(step, command, name, project.quotas()),
+                            : excess(
+                                    quotasFor(step, command, name, project.quotas()),
                                     formerUsage(command, usage(before, name, !hosts.isEmpty())),
                                     usage(after, name, !hosts.isEmpty()));
             if (excess != null) {
@@ -110,7 +111,8 @@ public class ProjectQuotas {
                         countsHosts ? state.projects().hostCounts().getOrDefault(project, 0L) : 0);
     }
 
-    private static @Nullable String excess(ProjectAmounts quotas, ProjectUsage before, ProjectUsage after) {
+    private static @Nullable String excess(
+            ProjectAmounts quotas, ProjectUsage before, ProjectUsage after) {
         for (Resource resource : Resource.values()) {
             long quota = resource.of(quotas);
             long live = resource.of(after.live());

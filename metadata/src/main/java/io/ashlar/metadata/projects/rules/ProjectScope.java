@@ -32,7 +32,8 @@ public final class ProjectScope {
 
     static Result apply(Step step, ProjectCommand.InProject command) {
         Result result = confined(step, command);
-        return SettingRules.ofProject(step, QualifiedNames.of(command.change(), command.project()), result);
+        return SettingRules.ofProject(
+                step, QualifiedNames.of(command.change(), command.project()), result);
     }
 
     /** Runs the two passes. */

@@ -26,8 +26,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a project from removing or loosening an administrator's settings;
- * see {@link SettingOwners}.
+ * Keeps a project from removing or loosening an administrator's settings; see {@link
+ * SettingOwners}.
  */
 public final class SettingRules {
     private SettingRules() {}

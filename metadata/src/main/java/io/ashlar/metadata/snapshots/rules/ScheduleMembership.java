@@ -15,8 +15,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * A schedule remembers the names of its volumes that are deleted or
- * renamed, and adds a volume that is restored from a backup under such a name.
+ * A schedule remembers the names of its volumes that are deleted or renamed, and adds a volume that
+ * is restored from a backup under such a name.
  */
 public final class ScheduleMembership {
     private ScheduleMembership() {}

@@ -57,10 +57,7 @@ final class ScheduleRules {
         return step.applied(state.withSchedules(Collections.unmodifiableSortedMap(all)));
     }
 
-    /**
-     * A command cannot name a volume in the trash. It stays, unless
-     * another has its name.
-     */
+    /** A command cannot name a volume in the trash. It stays, unless another has its name. */
     private static SortedSet<VolumeId> withTrashed(
             ControlState state, SnapshotSchedule schedule, SnapshotSchedule former) {
         SortedSet<VolumeId> all = new TreeSet<>(schedule.volumes());

@@ -93,7 +93,7 @@ public final class LayerChecks {
                             + " would depend on a chain of "
                             + below.size()
                             + " others; delete snapshots that rollbacks have kept, or"
-                                            + " flatten the source, and try again in a minute");
+                            + " flatten the source, and try again in a minute");
         }
     }
 

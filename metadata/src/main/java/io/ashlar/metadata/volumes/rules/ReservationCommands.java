@@ -1,6 +1,5 @@
 package io.ashlar.metadata.volumes.rules;
 
-import java.util.function.UnaryOperator;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.LegacyReservation;
 import io.ashlar.common.reservation.ReservationChange;
@@ -19,6 +18,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Changes of reservations (docs/protocol.md, "Reservations"). Conditional on the access epoch, so
@@ -29,14 +29,18 @@ public final class ReservationCommands {
     private ReservationCommands() {}
 
     static Result change(Step step, VolumeCommand.ChangeReservations command) {
-        return change(step, command, result ->
-                Shares.hasRoom(step, BoundedCollection.REGISTRATIONS, result.state())
-                        ? result.with(withBoundedNotices(result.state(), command.volume()))
-                        : step.applied(step.state(), ReservationVerdict.NO_ROOM.code()));
+        return change(
+                step,
+                command,
+                result ->
+                        Shares.hasRoom(step, BoundedCollection.REGISTRATIONS, result.state())
+                                ? result.with(withBoundedNotices(result.state(), command.volume()))
+                                : step.applied(step.state(), ReservationVerdict.NO_ROOM.code()));
     }
 
     /** As above, with the function that bounds a project's registrations and all notices. */
-    public static Result change(Step step, VolumeCommand.ChangeReservations command, UnaryOperator<Result> bound) {
+    public static Result change(
+            Step step, VolumeCommand.ChangeReservations command, UnaryOperator<Result> bound) {
         ControlState state = step.state();
         VolumeRecord volume = step.volume(command.volume(), command.expectedAccessEpoch());
         List<Integer> targetPorts =

@@ -13,7 +13,8 @@ public final class NestedCommands {
     /**
      * @param depthMax bounds the recursion of the decoder
      */
-    public static <T extends Command> T read(Class<T> type, int depthMax, Supplier<Command> decoder) {
+    public static <T extends Command> T read(
+            Class<T> type, int depthMax, Supplier<Command> decoder) {
         int depth = DEPTH.orElse(0) + 1;
         if (depth > depthMax) {
             throw new WireFormatException("commands are nested too deeply");

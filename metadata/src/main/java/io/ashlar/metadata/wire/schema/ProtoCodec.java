@@ -3,8 +3,8 @@ package io.ashlar.metadata.wire.schema;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.SessionImage;
 import io.ashlar.metadata.state.ControlState;
-import io.netty.buffer.ByteBuf;
 import io.ashlar.metadata.wire.proto.Proto;
+import io.netty.buffer.ByteBuf;
 
 /** Commands and the contents of snapshots in format version 6, each as in {@link ProtoFields}. */
 public final class ProtoCodec {

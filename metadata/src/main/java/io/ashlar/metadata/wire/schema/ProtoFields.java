@@ -58,7 +58,11 @@ public final class ProtoFields {
         } else if (value instanceof Message message) {
             var unknown = message.getUnknownFields().asMap().keySet();
             if (!unknown.isEmpty()) {
-                throw new WireFormatException("%s field %s was written by a newer Ashlar: upgrade this node".formatted(message.getDescriptorForType().getName(), unknown.iterator().next()));
+                throw new WireFormatException(
+                        "%s field %s was written by a newer Ashlar: upgrade this node"
+                                .formatted(
+                                        message.getDescriptorForType().getName(),
+                                        unknown.iterator().next()));
             }
             message.getAllFields().values().forEach(ProtoFields::refuseUnknownFields);
         }

@@ -1,22 +1,5 @@
 package io.ashlar.metadata.wire.schema;
 
-import io.ashlar.common.crypt.Secret;
-import io.ashlar.metadata.cluster.GroupSet;
-import io.ashlar.metadata.mirrors.Mirror;
-import io.ashlar.metadata.mirrors.MirrorBook;
-import io.ashlar.metadata.mirrors.MirrorPeer;
-import io.ashlar.metadata.model.SessionImage;
-import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Hold;
-import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.OptionalInt;
-import java.util.SequencedMap;
-import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import com.google.protobuf.ByteString;
 import io.ashlar.codegen.ProtoMapping;
 import io.ashlar.codegen.ProtoMapping.Fields;
@@ -27,6 +10,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.data.WireFormatException;
@@ -36,29 +20,45 @@ import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.ExternalBase;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.GroupDamage;
+import io.ashlar.metadata.cluster.GroupSet;
 import io.ashlar.metadata.cluster.NodeTraits;
 import io.ashlar.metadata.health.HealthCommand;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.hosts.MappingTarget;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.locks.LockCommand;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorBook;
 import io.ashlar.metadata.mirrors.MirrorCommand;
+import io.ashlar.metadata.mirrors.MirrorPeer;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.FailoverMode;
+import io.ashlar.metadata.model.SessionImage;
 import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.wire.proto.Proto;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SequencedMap;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * Maps the records of commands and of the control state to the messages of {@code
- * control.proto}; the compiler derives {@code ProtoMapper} from it. A new record whose components
- * are named like its message's fields needs nothing here. The exceptions and adapters are for the
- * released messages that differ from their records.
+ * Maps the records of commands and of the control state to the messages of {@code control.proto};
+ * the compiler derives {@code ProtoMapper} from it. A new record whose components are named like
+ * its message's fields needs nothing here. The exceptions and adapters are for the released
+ * messages that differ from their records.
  */
 @ProtoMapping(
         roots = {
@@ -79,7 +79,7 @@ import java.util.UUID;
                         VolumeCommand.class
                     }),
             @Root(type = ControlState.class, message = Proto.ControlState.class),
-@Root(type = SessionImage.class, message = Proto.Sessions.class)
+            @Root(type = SessionImage.class, message = Proto.Sessions.class)
         },
         exceptions = {
             @Fields(of = Proto.Command.class, unused = "set_locking_schedule"),
@@ -93,7 +93,6 @@ import java.util.UUID;
                     },
                     renamed = {"node=device.node", "device=device.device"}),
             @Fields(of = Proto.DeviceClass.class, renamed = "deviceClass=name"),
-            
             @Fields(
                     of = Proto.WithLayout.class,
                     renamed = {"create=change", "replicas=change"}),
@@ -272,8 +271,12 @@ public final class ProtoSchema {
     }
 
     public static GroupSet read(Groups groups) {
-        var pools = ProtoFields.list(groups.value.entrySet(), each -> Map.entry(each.getKey(), each.getValue().toByteArray()));
-        return Optional.ofNullable(GroupSet.ofPools(pools)).orElseThrow(() -> unknown("set of groups"));
+        var pools =
+                ProtoFields.list(
+                        groups.value.entrySet(),
+                        each -> Map.entry(each.getKey(), each.getValue().toByteArray()));
+        return Optional.ofNullable(GroupSet.ofPools(pools))
+                .orElseThrow(() -> unknown("set of groups"));
     }
 
     public record Disks(List<Disk> value) {}
@@ -281,7 +284,9 @@ public final class ProtoSchema {
     public record Disk(DeviceId device, long bytes) {}
 
     public static Disks write(SequencedMap<DeviceId, Long> sizes) {
-        return new Disks(ProtoFields.list(sizes.entrySet(), each -> new Disk(each.getKey(), each.getValue())));
+        return new Disks(
+                ProtoFields.list(
+                        sizes.entrySet(), each -> new Disk(each.getKey(), each.getValue())));
     }
 
     public static SequencedMap<DeviceId, Long> read(Disks disks) {
@@ -379,7 +384,8 @@ public final class ProtoSchema {
                                 node, each.getKey(), Optional.of(each.getValue())));
     }
 
-    public static SortedMap<DeviceId, DeviceClass> byDevice(List<ClusterCommand.SetDeviceClass> classes) {
+    public static SortedMap<DeviceId, DeviceClass> byDevice(
+            List<ClusterCommand.SetDeviceClass> classes) {
         return ProtoFields.sortedMap(
                 classes,
                 ClusterCommand.SetDeviceClass::device,
