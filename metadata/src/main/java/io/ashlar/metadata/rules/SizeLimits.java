@@ -1,18 +1,18 @@
 package io.ashlar.metadata.rules;
 
 import io.ashlar.common.reservation.ReservationCodec;
-import io.ashlar.metadata.cluster.ClusterCommand;
-import io.ashlar.metadata.cluster.NodeRecord;
-import io.ashlar.metadata.volumes.VolumeCommand;
-import java.util.stream.Stream;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.ExternalBase;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.mirrors.MirrorCommand;
 import io.ashlar.metadata.mirrors.MirrorLimits;
 import io.ashlar.metadata.mirrors.MirrorPeer;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import java.util.stream.Stream;
 
 /** Limits the parts of commands that the control state keeps and no other rule examines. */
 public final class SizeLimits {
