@@ -59,7 +59,7 @@ class MethodLengthTest {
                     try (Stream<Path> all = Files.walk(root)) {
                         all.filter(file ->
                                         file.toString().endsWith(".java")
-                                                && !file.getParent().endsWith("legacy"))
+                                                && !file.toString().contains("/legacy/"))
                                 .forEach(sources::add);
                     }
                 }

@@ -25,7 +25,7 @@ import java.lang.annotation.Target;
  * </ul>
  */
 @Target(ElementType.TYPE)
-@Retention(RetentionPolicy.CLASS)
+@Retention(RetentionPolicy.SOURCE)
 public @interface ProtoMapping {
     /** The types that {@code ProtoMapper} converts. */
     Root[] roots();

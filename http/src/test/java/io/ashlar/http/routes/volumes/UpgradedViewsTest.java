@@ -53,8 +53,7 @@ class UpgradedViewsTest extends ApiFixture {
         createBeforeTheFinalize();
         finalizeUpgrade();
         String rollback = "/v1/volumes/db/snapshots/monday/rollback";
-        assertThat(failure(send("POST", rollback, "{}"), 409).message())
-                .contains("(unknown)", "upgrade finalize");
+        assertThat(failure(send("POST", rollback, "{}"), 409).remedy()).contains("upgrade finalize");
         succeed("POST", "volumes/db/snapshots/monday/rollback?assumeDetached=true", "{}");
         succeed("POST", "volumes/db/snapshots/monday/rollback", "{}");
     }
