@@ -171,7 +171,7 @@ final class RandomAdministrator {
         };
     }
 
-    /** Splits and joins of spans follow the end of an upgrade, which a backup may lack too. */
+    /** A backup may also lack the end of an upgrade. */
     private void finalizeUpgrade() {
         cluster.administer(new ClusterCommand.FinalizeUpgrade(FormatVersion.NEWEST.number()));
     }

@@ -6,6 +6,7 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.version.Build;
+import io.ashlar.common.version.FormatVersion;
 import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.access.AdminRequest;
@@ -179,6 +180,7 @@ final class RecoverableCluster {
         beginGeneration(ControlState.initial());
         log.applySurely(new ClusterCommand.InitializeCluster(CLUSTER));
         nodes.forEach(Node::start);
+        log.applySurely(new ClusterCommand.FinalizeUpgrade(FormatVersion.PREVIOUS.number()));
         createPool("first", 4);
         createPool("second", 2);
     }
