@@ -42,8 +42,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Wires up a node whose cluster has a format version that is too old to serve (ADR 30): Raft, the
- * API and the renewal of its certificate. Only a rejoin or a recovery opens its devices, so the
- * release that wrote them can still be started.
+ * API and the renewal of its certificate. Only a rejoin or a recovery opens its devices.
  *
  * @param onFinalized called once the cluster has a format version in which this node serves
  */

@@ -9,6 +9,7 @@ import io.ashlar.systemtests.cluster.ImageDigest;
 import io.ashlar.systemtests.cluster.NodeApi;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.packages.Release;
 import io.ashlar.systemtests.packages.ReleasedVersion;
 import io.ashlar.systemtests.released.DataSet;
 import io.ashlar.systemtests.released.Records;
@@ -137,6 +138,25 @@ final class ReleasedDataIT {
                     }
                     assertThat(cluster.ashlar(1, "upgrade", "finalize", "--yes").errors())
                             .contains("not supported by node 3");
+                });
+    }
+
+    @Test
+    @Tag("upgrade")
+    void anUnfinalizedClusterOfThePreviousReleaseIsUpgradedNodeByNode() throws Exception {
+        DataSet data = DataSet.of(ReleasedVersion.V0_6);
+        withCluster(
+                data,
+                (cluster, _) -> {
+                    clusterOf(Release.program(ReleasedVersion.newest()), data).start();
+                    assertRecords(cluster, data, data.version().format());
+                    for (int node = 1; node <= DevCluster.NODES; node++) {
+                        cluster.stopNode(node);
+                        cluster.start();
+                        assertRecords(cluster, data, FormatVersion.PREVIOUS.number());
+                    }
+                    assertContents(cluster, data);
+                    assertScrubFindsNothing(cluster);
                 });
     }
 
@@ -308,18 +328,23 @@ final class ReleasedDataIT {
                 });
     }
 
-    private static void withCluster(DataSet data, Scenario scenario) throws Exception {
-        ReleasedVersion version = data.version();
-        System.out.println("data of " + version.shortCommit() + " from " + data.directory());
+    private static DevCluster clusterOf(Path program, DataSet data) {
         String first = data.contents().path("address").asString();
         int dot = first.lastIndexOf('.') + 1;
         DevCluster.Site site =
                 new DevCluster.Site(
                         List.of(), first.substring(0, dot), Integer.parseInt(first.substring(dot)));
         Path directory =
-                Path.of(System.getProperty("ashlar.target"), "released-" + version.shortCommit());
-        data.unpackCluster(directory);
-        DevCluster cluster = new DevCluster(HOME, directory, site, 0, List.of(), Map.of());
+                Path.of(
+                        System.getProperty("ashlar.target"),
+                        "released-" + data.version().shortCommit());
+        return new DevCluster(program, directory, site, 0, List.of(), Map.of());
+    }
+
+    private static void withCluster(DataSet data, Scenario scenario) throws Exception {
+        System.out.println("data of " + data.version().shortCommit() + " from " + data.directory());
+        DevCluster cluster = clusterOf(HOME, data);
+        data.unpackCluster(cluster.directory());
         try {
             scenario.run(cluster, data);
         } catch (Exception | AssertionError failure) {

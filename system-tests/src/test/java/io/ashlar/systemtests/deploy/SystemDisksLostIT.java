@@ -58,8 +58,7 @@ final class SystemDisksLostIT {
 
             cluster.awaitHealthy();
             for (int node = 1; node <= 3; node++) {
-                assertThat(cluster.ssh(node, checksum("db@before")))
-                        .isEqualTo(checksum);
+                assertThat(cluster.ssh(node, checksum("db@before"))).isEqualTo(checksum);
                 cluster.ssh(node, "systemctl is-enabled ashlar");
                 assertThat(cluster.ssh(node, "systemctl show -P After ashlar"))
                         .contains("srv-ashlar-disk1.mount");
