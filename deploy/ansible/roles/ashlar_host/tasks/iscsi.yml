@@ -21,6 +21,15 @@
         regexp: ^GenerateName=yes
         state: absent
 
+    # The cluster takes a logout as evidence that no volume is mounted.
+    - name: Make iscsid refuse a logout under a mounted volume, from its next start on
+      ansible.builtin.lineinfile:
+        path: /etc/iscsi/iscsid.conf
+        regexp: ^\s*iscsid\.safe_logout
+        line: iscsid.safe_logout = Yes
+        create: true
+        mode: "0600"
+
     - name: Look for the initiator name
       ansible.builtin.command: grep -qs '^[[:space:]]*InitiatorName=[^[:space:]]' /etc/iscsi/initiatorname.iscsi
       register: ashlar_host_has_name

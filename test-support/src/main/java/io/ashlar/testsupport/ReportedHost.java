@@ -19,18 +19,18 @@ public record ReportedHost(FakeMetadata metadata, ViewerId id) {
     }
 
     public void reads(int node, String volume) {
-        use(node, volume, false);
+        use(node, volume, ViewReport.Access.READ);
     }
 
     public void writes(int node, String volume) {
-        use(node, volume, true);
+        use(node, volume, ViewReport.Access.WRITE);
     }
 
-    private void use(int node, String name, boolean isWrite) {
+    private void use(int node, String name, ViewReport.Access access) {
         ControlState state = metadata.state();
         var volume = state.volumeNamed(name).orElseThrow();
         int lun = id.usesLuns() ? HostAccess.lunOf(state, id.initiator(), volume) : -1;
-        var use = new ViewReport.Use(session(), volume.id(), lun, isWrite);
+        var use = new ViewReport.Use(session(), volume.id(), lun, access);
         report(node, List.of(use), List.of(), List.of());
     }
 

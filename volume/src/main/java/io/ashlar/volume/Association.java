@@ -111,6 +111,9 @@ public interface Association extends HostConnections {
     /** Reports a command to a LUN or namespace id at which the host sees no volume. Thread-safe. */
     default void onUnknownUnit(long address) {}
 
+    /** Reports a TEST UNIT READY to any LUN. Thread-safe. */
+    default void onProbe() {}
+
     /** Reports a command that did not arrive on one of this association's connections. */
     default void onHeard() {}
 }

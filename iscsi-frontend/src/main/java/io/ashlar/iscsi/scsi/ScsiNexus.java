@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * CDB and hands over to the command's handler. Owned by the session's shard.
  */
 public final class ScsiNexus implements CopyNexus {
+    private static final int TEST_UNIT_READY = 0x00;
+
     /** UADE DEPTH: the number of pending conditions, SAM-5 table 56. */
     private static final int DEPTH_ONE = 0x10;
 
@@ -179,6 +181,9 @@ public final class ScsiNexus implements CopyNexus {
         if (command.access() == Access.PAST_ATTENTION) {
             // these commands are rare, and report the current mappings
             refresh();
+        }
+        if (command.opcode() == TEST_UNIT_READY) {
+            task.onProbe();
         }
         LogicalUnit unit = units.get(Lun.decode(task.lun()));
         if (unit == null) {

@@ -490,6 +490,11 @@ final class Task implements ScsiTask, ConnectionCredit.Holder {
     }
 
     @Override
+    public void onProbe() {
+        session.association().onProbe();
+    }
+
+    @Override
     public void onUnknownUnit() {
         session.association().onUnknownUnit(Lun.decode(lun()));
     }

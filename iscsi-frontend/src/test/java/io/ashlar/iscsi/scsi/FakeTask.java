@@ -207,6 +207,9 @@ class FakeTask implements ScsiTask {
     public void onUnknownUnit() {}
 
     @Override
+    public void onProbe() {}
+
+    @Override
     public void copyPoint(VolumeId volume, long number, Consumer<Optional<CopyPoint>> done) {
         done.accept(
                 points.stream()

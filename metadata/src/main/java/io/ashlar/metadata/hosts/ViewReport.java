@@ -10,11 +10,23 @@ public final class ViewReport {
     public record SessionId(ViewerId viewer, String isid) {}
 
     /**
-     * The first command, or the first write, of a session to a volume.
+     * The first command of a kind that a session has sent to a volume.
      *
      * @param lun -1 for NVMe
      */
-    public record Use(SessionId session, VolumeId volume, int lun, boolean isWrite) {}
+    public record Use(SessionId session, VolumeId volume, int lun, Access access) {}
+
+    /** The kinds of {@link Use}. */
+    public enum Access {
+        /** The host has a device at the LUN, and none of the contents yet. */
+        CAPACITY,
+        READ,
+        WRITE;
+
+        public static Access of(boolean isWrite) {
+            return isWrite ? WRITE : READ;
+        }
+    }
 
     /** A session has begun or ended. */
     public record Change(SessionId session, Event event) {}

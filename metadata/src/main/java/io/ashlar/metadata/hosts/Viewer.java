@@ -97,6 +97,12 @@ public record Viewer(
                 .allMatch(view.quietNodes()::contains);
     }
 
+    /** Whether what was first used then would outlast a logout of all open sessions. */
+    public boolean outlastsLogout(long sinceIndex) {
+        return withSessions(sessions.stream().filter(each -> !each.isOpen()).toList())
+                .mayHave(sinceIndex);
+    }
+
     public boolean isEmpty() {
         return views.isEmpty() && luns.isEmpty();
     }

@@ -3,9 +3,11 @@ package io.ashlar.metadata.machine;
 import static io.ashlar.metadata.model.Outcome.Reason.STALE_VIEW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.version.Build;
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.hosts.ViewPolicy;
@@ -56,7 +58,7 @@ class ViewRulesTest {
     }
 
     private void use(VolumeId volume) {
-        report(List.of(new ViewReport.Use(SESSION, volume, 0, true)), List.of());
+        report(List.of(new ViewReport.Use(SESSION, volume, 0, ViewReport.Access.WRITE)), List.of());
     }
 
     @Test
@@ -80,6 +82,92 @@ class ViewRulesTest {
         report(List.of(), List.of(new ViewReport.Change(SESSION, ViewReport.Event.LOGGED_OUT)));
         cluster.applied(rollBack(kept));
         cluster.applied(map(lost, -1));
+    }
+
+    @Test
+    void aHostThatHasOnlyReadTheCapacityKeepsItsLunButNoView() {
+        VolumeId volume = mapped("db");
+        report(
+                List.of(new ViewReport.Use(SESSION, volume, 0, ViewReport.Access.CAPACITY)),
+                List.of());
+        cluster.applied(rollBack(volume));
+        cluster.applied(new HostCommand.UnmapVolume(HOST, volume));
+        cluster.rejected(
+                STALE_VIEW, map(new VolumeId(cluster.applied(cluster.volume("new", -1))), 0));
+    }
+
+    @Test
+    void theRefusalIsAboutTheProgramThatIsStillConnected() {
+        VolumeId volume = mapped("db");
+        var killed = new ViewReport.SessionId(new ViewerId(HOST, "800000000001"), "800000000001");
+        var running = new ViewReport.SessionId(new ViewerId(HOST, "800000000002"), "800000000002");
+        for (var session : List.of(killed, running)) {
+            report(
+                    List.of(new ViewReport.Use(session, volume, 0, ViewReport.Access.WRITE)),
+                    List.of());
+        }
+        report(List.of(), List.of(new ViewReport.Change(killed, ViewReport.Event.LOST)));
+        assertThat(cluster.rejected(STALE_VIEW, rollBack(volume)))
+                .contains("stop the VM or program that has it open");
+    }
+
+    @Test
+    void aLogoutIsAdvisedOnlyIfItEndsTheView() {
+        VolumeId volume = mapped("db");
+        use(volume);
+        assertThat(cluster.rejected(STALE_VIEW, rollBack(volume))).contains("--logout");
+        var later = new ViewReport.SessionId(SESSION.viewer(), "00023d000002");
+        report(
+                List.of(),
+                List.of(
+                        new ViewReport.Change(SESSION, ViewReport.Event.LOST),
+                        new ViewReport.Change(later, ViewReport.Event.OPENED)));
+        assertThat(cluster.rejected(STALE_VIEW, rollBack(volume)))
+                .doesNotContain("--logout")
+                .contains("--assume-detached");
+    }
+
+    @Test
+    void aSessionOnARemovedNodeEndsWithTheLogoutOfTheOthers() {
+        VolumeId volume = mapped("db");
+        use(volume);
+        cluster.applied(new ClusterCommand.RegisterNode(Fixture.node(4, 40, "host4", 2)));
+        var use = new ViewReport.Use(SESSION, volume, 0, ViewReport.Access.READ);
+        cluster.applied(
+                new HostCommand.ReportViews(
+                        Fixture.process(4, 40),
+                        List.of(use),
+                        List.of(),
+                        List.of(),
+                        Fixture.nodes(2, 4)));
+        cluster.applied(
+                new ClusterCommand.SetAdminState(
+                        new NodeId(4), NodeRecord.AdminState.DRAINING, Fixture.STAMP));
+        cluster.applied(new ClusterCommand.RemoveNode(new NodeId(4)));
+        report(List.of(), List.of(new ViewReport.Change(SESSION, ViewReport.Event.LOGGED_OUT)));
+        cluster.applied(rollBack(volume));
+    }
+
+    @Test
+    void theFlagFreesTheLunOfAGroupOrAnyHostMappingThatIsGone() {
+        cluster.applied(new HostCommand.CreateHost(HOST));
+        cluster.applied(new HostCommand.CreateHostGroup("g"));
+        cluster.applied(new HostCommand.JoinHostGroup("g", HOST));
+        var volume = new VolumeId(cluster.applied(cluster.volume("db", -1)));
+        for (List<Command> pair :
+                List.of(
+                        List.<Command>of(
+                                new HostCommand.MapVolumeToGroup("g", volume, 0),
+                                new HostCommand.UnmapVolumeFromGroup("g", volume)),
+                        List.<Command>of(
+                                new HostCommand.MapToEveryHost(volume, 0),
+                                new HostCommand.UnmapFromEveryHost(volume)))) {
+            cluster.applied(pair.getFirst());
+            use(volume);
+            cluster.applied(pair.getLast());
+            cluster.applied(assumed(pair.getLast()));
+            assertThat(cluster.state().mappingBook().viewersOf(volume)).isEmpty();
+        }
     }
 
     @Test

@@ -321,7 +321,9 @@ class ProtoCodecTest {
                     new HostCommand.ReviewLuns(1, 2, new TreeSet<>(Set.of("", "iqn.a")), 3),
                     new HostCommand.ReportViews(
                             Fixture.process(2, 20),
-                            List.of(new ViewReport.Use(SESSION, new VolumeId(1), -1, true)),
+                            List.of(
+                                    new ViewReport.Use(
+                                            SESSION, new VolumeId(1), -1, ViewReport.Access.WRITE)),
                             List.of(new ViewReport.Change(SESSION, ViewReport.Event.LOGGED_OUT)),
                             List.of(new ViewReport.Quiet(SESSION.viewer(), new VolumeId(2), 7)),
                             Fixture.nodes(1, 2)),

@@ -31,6 +31,8 @@ final class CachingHost {
     enum Kind {
         /** Probes each device on all sessions, and follows its volume to any LUN. */
         MULTIPATH,
+        /** Like {@link #MULTIPATH}, but it never probes, and is often idle. */
+        PLAIN,
         /** One device and one session, with a new ISID at each login. It never probes. */
         QEMU,
         /** Keeps a namespace until all controllers that had it have found it gone. */
@@ -74,6 +76,9 @@ final class CachingHost {
                 return;
             }
             SortedMap<Integer, VolumeInfo> volumes = session.volumes();
+            if (kind == Kind.MULTIPATH && !devices.isEmpty()) {
+                session.probe();
+            }
             devices.forEach((device, controllers) -> {
                 if (kind == Kind.MULTIPATH && !volumes.containsKey(device.lun)) {
                     session.addressUnknown(device.lun);
@@ -110,6 +115,8 @@ final class CachingHost {
         } else if (choice < 12) {
             List.copyOf(devices.keySet()).forEach(this::drop);
             List.copyOf(sessions.values()).forEach(HostSession::logOut);
+        } else if (choice < 30 && kind == Kind.PLAIN) {
+            scheduler.pause(random.between(0, OUTAGE_NANOS_MAX));
         } else if (devices.isEmpty() || (choice < 40 && kind != Kind.QEMU)) {
             open(node);
         } else if (choice < 46 && kind == Kind.MULTIPATH) {
@@ -139,7 +146,7 @@ final class CachingHost {
         logins++;
         String port =
                 switch (kind) {
-                    case MULTIPATH ->
+                    case MULTIPATH, PLAIN ->
                             String.format(Locale.ROOT, "%s,i,0x00023d%06x", name, id.value());
                     case QEMU -> String.format(Locale.ROOT, "%s,i,0x80%010x", name, logins);
                     case NVME -> Nexus.controllerPort("0".repeat(32), logins);
@@ -161,7 +168,12 @@ final class CachingHost {
         var unit = random.pick(unused);
         Device device = invariant.begin(name, unit.getValue().id(), unit.getKey());
         devices.put(device, new TreeSet<>(Set.of(node)));
-        if (session(node).use(device.volume)) {
+        HostSession session = session(node);
+        var read = new IoRequest.Read(device.volume, 0, 4096);
+        if ((kind == Kind.NVME || session.use(device.volume))
+                && session.submit(read)
+                        .filter(result -> !(result instanceof IoResult.Failed))
+                        .isPresent()) {
             invariant.onOpened(device);
         } else {
             drop(device);

@@ -87,6 +87,11 @@ final class HostSession {
         var _ = open.thenAccept(it -> it.association.onUnknownUnit(address));
     }
 
+    /** Sends a TEST UNIT READY. */
+    void probe() {
+        var _ = open.thenAccept(it -> it.association.onProbe());
+    }
+
     /** Ends it as a broken connection does. */
     void lose() {
         end((association, done) -> association.close(done));

@@ -24,10 +24,16 @@ public final class ViewRun extends TwoSiteRun {
     private static final Map<String, CachingHost.Kind> HOSTS =
             new TreeMap<>(
                     Map.of(
-                            "iqn.2027-01.test:one", CachingHost.Kind.MULTIPATH,
-                            "iqn.2027-01.test:two", CachingHost.Kind.MULTIPATH,
-                            "iqn.2027-01.test:qemu", CachingHost.Kind.QEMU,
-                            "nqn.2027-01.test:nvme", CachingHost.Kind.NVME));
+                            "iqn.2027-01.test:one",
+                            CachingHost.Kind.MULTIPATH,
+                            "iqn.2027-01.test:two",
+                            CachingHost.Kind.MULTIPATH,
+                            "iqn.2027-01.test:plain",
+                            CachingHost.Kind.PLAIN,
+                            "iqn.2027-01.test:qemu",
+                            CachingHost.Kind.QEMU,
+                            "nqn.2027-01.test:nvme",
+                            CachingHost.Kind.NVME));
 
     /**
      * How much a run has checked.

@@ -394,6 +394,13 @@ final class AssociationPort implements Association {
     }
 
     @Override
+    public void onProbe() {
+        if (reported != null) {
+            reported.onProbe();
+        }
+    }
+
+    @Override
     public void onHeard() {
         if (reported != null) {
             reported.onHeard();

@@ -3,6 +3,7 @@ package io.ashlar.volume.ingress;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
+import io.ashlar.metadata.hosts.ViewReport;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.Durability;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -136,7 +137,7 @@ final class Commands {
             uses.await(
                     command.association(),
                     command.volume(),
-                    isWrite,
+                    ViewReport.Access.of(isWrite),
                     error -> onUseRecorded(command, error));
         } else if (inFlight.reserve(command)) {
             gate.submit(command);

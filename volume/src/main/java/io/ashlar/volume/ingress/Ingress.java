@@ -9,6 +9,7 @@ import io.ashlar.common.crypt.Nonces;
 import io.ashlar.common.queue.FanOut;
 import io.ashlar.common.time.Clock;
 import io.ashlar.metadata.MetadataClient;
+import io.ashlar.metadata.hosts.ViewReport;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
@@ -168,7 +169,7 @@ public final class Ingress {
     }
 
     void use(AssociationState association, VolumeId volume, Consumer<@Nullable IoError> done) {
-        uses.await(association, volume, false, done);
+        uses.await(association, volume, ViewReport.Access.CAPACITY, done);
     }
 
     /** The node has reported uses of volumes. */

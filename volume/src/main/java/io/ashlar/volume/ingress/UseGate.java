@@ -2,6 +2,7 @@ package io.ashlar.volume.ingress;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.hosts.ViewReport;
+import io.ashlar.metadata.hosts.ViewReport.Access;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.IoError;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class UseGate {
     private record Key(AssociationState association, VolumeId volume) {}
 
-    private record Waiter(boolean isWrite, long sinceNanos, Consumer<@Nullable IoError> done) {}
+    private record Waiter(Access access, long sinceNanos, Consumer<@Nullable IoError> done) {}
 
     private final IngressContext context;
     private final ViewReporter reporter;
@@ -49,11 +50,11 @@ final class UseGate {
     void await(
             AssociationState association,
             VolumeId volume,
-            boolean isWrite,
+            Access access,
             Consumer<@Nullable IoError> done) {
         var key = new Key(association, volume);
         ArrayDeque<Waiter> line = waiting.computeIfAbsent(key, _ -> new ArrayDeque<>());
-        line.add(new Waiter(isWrite, context.clock().nanos(), done));
+        line.add(new Waiter(access, context.clock().nanos(), done));
         if (line.size() == 1) {
             advance(key, line);
         }
@@ -77,7 +78,7 @@ final class UseGate {
                 error = IoError.ABORTED;
             } else if (volume == null || !key.association().sees(view, volume)) {
                 error = IoError.NO_SUCH_VOLUME;
-            } else if (!admits(key.association(), view, volume, first.isWrite())) {
+            } else if (!admits(key.association(), view, volume, first.access())) {
                 long waitedNanos = context.clock().nanos() - first.sinceNanos();
                 if (waitedNanos <= context.settings().ageMax().toNanos()) {
                     return;
@@ -91,22 +92,26 @@ final class UseGate {
 
     /** Requests the record if it is missing. */
     private boolean admits(
-            AssociationState association, ControlState view, VolumeRecord volume, boolean isWrite) {
+            AssociationState association, ControlState view, VolumeRecord volume, Access access) {
+        boolean isWrite = access == Access.WRITE;
         if (association.hasUsed(view, volume.id(), isWrite)) {
             return true;
         }
         ReportedSession session = association.port.reported();
         if (session != null) {
-            ViewReport.Use use = session.useOf(view, volume, isWrite);
+            ViewReport.Use use = session.useOf(view, volume, access);
             boolean isRecorded = session.isRecorded(view, use);
-            if (!isRecorded || !session.isPathRecorded(view, volume.id())) {
+            if (!isRecorded
+                    || (access != Access.CAPACITY && !session.isPathRecorded(view, volume.id()))) {
                 reporter.request(session, use);
             }
             if (!isRecorded && !mayRecordLater(view)) {
                 return false;
             }
         }
-        association.onUsed(volume.id(), isWrite);
+        if (access != Access.CAPACITY) {
+            association.onUsed(volume.id(), isWrite);
+        }
         return true;
     }
 

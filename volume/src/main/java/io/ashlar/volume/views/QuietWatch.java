@@ -1,5 +1,6 @@
 package io.ashlar.volume.views;
 
+import io.ashlar.metadata.hosts.HostView;
 import io.ashlar.metadata.hosts.ViewReport;
 import io.ashlar.metadata.hosts.Viewer;
 import io.ashlar.metadata.hosts.ViewerId;
@@ -18,8 +19,13 @@ final class QuietWatch {
     /** By default, multipathd probes each path at least every 20 s. */
     private static final int QUIET_ROUNDS = 5;
 
+    /** A scan for devices tests them too, but not this often in a row. */
+    private static final int PROBES_MIN = 3;
+
     private final ReportedSession session;
     private Map<ViewReport.Quiet, Integer> rounds = Map.of();
+    private int probes;
+    private int roundsSinceProbe;
 
     QuietWatch(ReportedSession session) {
         this.session = session;
@@ -29,6 +35,7 @@ final class QuietWatch {
     Set<ViewReport.Quiet> endRound(Viewer viewer) {
         ViewerId id = session.id().viewer();
         boolean wasHeard = session.takeHeard();
+        countProbes();
         Set<Long> addressed = new HashSet<>();
         for (long address : session.takeAddressed()) {
             if (!id.usesLuns()) {
@@ -41,7 +48,7 @@ final class QuietWatch {
         rounds = new HashMap<>();
         viewer.views()
                 .forEach((volume, view) -> {
-                    if (view.isCutOff() && !id.isProgram()) {
+                    if (view.isCutOff() && wouldShowDevice(id, view)) {
                         var key = new ViewReport.Quiet(id, volume, view.cutOffIndex());
                         Integer count = addressed.contains(volume.value()) ? null : former.get(key);
                         rounds.put(
@@ -57,5 +64,26 @@ final class QuietWatch {
         Set<ViewReport.Quiet> quiet = new HashSet<>(rounds.keySet());
         quiet.removeIf(key -> rounds.getOrDefault(key, 0) < QUIET_ROUNDS);
         return quiet;
+    }
+
+    private void countProbes() {
+        if (session.takeProbed()) {
+            probes = Math.min(PROBES_MIN, probes + 1);
+            roundsSinceProbe = 0;
+        } else if (probes < PROBES_MIN && ++roundsSinceProbe > QUIET_ROUNDS) {
+            probes = 0;
+        }
+    }
+
+    /**
+     * Whether silence is evidence. An idle iSCSI host that does not test its paths is silent with
+     * the volume mounted, so it needs a driver's report, unless no use of the volume was seen.
+     */
+    private boolean wouldShowDevice(ViewerId id, HostView view) {
+        return !id.isProgram()
+                && (!id.usesLuns()
+                        || probes == PROBES_MIN
+                        || view.isReported()
+                        || view.nodes().isEmpty());
     }
 }

@@ -31,6 +31,7 @@ public final class ReportedSession {
     private final Runnable ping;
     private final Set<Long> addressed = ConcurrentHashMap.newKeySet();
     private volatile boolean isHeard;
+    private volatile boolean isProbed;
 
     /** False while the logout of an earlier session with this id may still remove its record. */
     private volatile boolean trustsRecord;
@@ -63,20 +64,26 @@ public final class ReportedSession {
     }
 
     /** The use of a volume at the LUN that it has in this view. */
-    public ViewReport.Use useOf(ControlState view, VolumeRecord volume, boolean isWrite) {
+    public ViewReport.Use useOf(ControlState view, VolumeRecord volume, ViewReport.Access access) {
         ViewerId viewer = id.viewer();
         int lun = viewer.usesLuns() ? HostAccess.lunOf(view, viewer.initiator(), volume) : -1;
-        return new ViewReport.Use(id, volume.id(), lun, isWrite);
+        return new ViewReport.Use(id, volume.id(), lun, access);
     }
 
     /** Whether the control state has this use, and keeps it until this session logs out. */
     public boolean isRecorded(ControlState view, ViewReport.Use use) {
         Viewer viewer = view.mappingBook().viewer(id.viewer());
         HostView known = viewer.views().get(use.volume());
-        if (!trustsRecord || known == null || (use.isWrite() && !known.isWriter())) {
+        boolean hasView =
+                switch (use.access()) {
+                    case CAPACITY -> true;
+                    case READ -> known != null;
+                    case WRITE -> known != null && known.isWriter();
+                };
+        if (!trustsRecord || !hasView) {
             return false;
         }
-        long sinceIndex = known.sinceIndex();
+        long sinceIndex = known == null ? 0 : known.sinceIndex();
         if (id.viewer().usesLuns()) {
             Viewer.Device device = viewer.luns().get(use.lun());
             if (device == null || !device.volume().equals(use.volume())) {
@@ -106,6 +113,18 @@ public final class ReportedSession {
         if (address >= 0 && addressed.size() < ADDRESSES_MAX) {
             addressed.add(address);
         }
+    }
+
+    /** The host has tested a path, as multipathd does with TEST UNIT READY. */
+    public void onProbe() {
+        isProbed = true;
+    }
+
+    /** Whether the host has tested a path since the last call. */
+    boolean takeProbed() {
+        boolean wasProbed = isProbed;
+        isProbed = false;
+        return wasProbed;
     }
 
     void trustRecord() {

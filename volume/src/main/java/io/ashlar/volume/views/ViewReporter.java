@@ -208,7 +208,8 @@ public final class ViewReporter {
         view.volumes().values().stream()
                 .filter(volume -> volume.anyHostLun() >= 0)
                 .forEach(volume ->
-                        early.forEach(session -> uses.add(session.useOf(view, volume, false))));
+                        early.forEach(session ->
+                                uses.add(session.useOf(view, volume, ViewReport.Access.READ))));
         early.clear();
     }
 

@@ -93,6 +93,9 @@ public interface ScsiTask {
     /** Reports that the host addresses a LUN at which it sees no volume. */
     void onUnknownUnit();
 
+    /** Reports that the host tests a path. */
+    void onProbe();
+
     /** Looks up a copy point, as in {@link io.ashlar.volume.Association#copyPoint}. */
     void copyPoint(VolumeId volume, long number, Consumer<Optional<CopyPoint>> done);
 

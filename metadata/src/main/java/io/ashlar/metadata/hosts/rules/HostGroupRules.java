@@ -5,6 +5,7 @@ import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.hosts.HostGroup;
 import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.hosts.MappingTarget;
+import io.ashlar.metadata.hosts.views.StaleViews;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.rules.Rejection;
@@ -185,12 +186,14 @@ public final class HostGroupRules {
         HostGroup group = group(state, command.group());
         TreeMap<Integer, VolumeId> volumes = new TreeMap<>(group.volumes());
         if (!volumes.values().removeIf(volume -> volume.equals(command.volume()))) {
-            throw Rejection.notFound(
-                    "host group "
-                            + group.name()
-                            + " has no mapping of "
-                            + state.nameOf(command.volume())
-                            + "; list its mappings and correct the names");
+            return StaleViews.released(step, group.hosts()::contains, command.volume())
+                    .orElseThrow(() ->
+                            Rejection.notFound(
+                                    "host group "
+                                            + group.name()
+                                            + " has no mapping of "
+                                            + state.nameOf(command.volume())
+                                            + "; list its mappings and correct the names"));
         }
         TreeMap<String, SortedMap<Integer, Mapping>> changed = new TreeMap<>();
         for (String host : group.hosts()) {

@@ -7,7 +7,6 @@ import io.ashlar.metadata.hosts.HostGroup;
 import io.ashlar.metadata.hosts.HostRecord;
 import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.hosts.MappingTarget;
-import io.ashlar.metadata.hosts.ViewPolicy;
 import io.ashlar.metadata.hosts.views.StaleViews;
 import io.ashlar.metadata.hosts.views.ViewReports;
 import io.ashlar.metadata.model.Limits;
@@ -242,19 +241,14 @@ public final class HostRules {
             }
         }
         if (!left.values().removeIf(mapping -> mapping.volume().equals(command.volume()))) {
-            if (step.viewPolicy() == ViewPolicy.ASSUME_DETACHED) {
-                ControlState released =
-                        StaleViews.released(state, command.host(), command.volume());
-                if (!released.mappingBook().equals(state.mappingBook())) {
-                    return step.applied(released);
-                }
-            }
-            throw Rejection.notFound(
-                    "host "
-                            + Names.quoted(command.host())
-                            + " has no mapping of "
-                            + state.nameOf(command.volume())
-                            + "; list the mappings and correct the names");
+            return StaleViews.released(step, command.host()::equals, command.volume())
+                    .orElseThrow(() ->
+                            Rejection.notFound(
+                                    "host "
+                                            + Names.quoted(command.host())
+                                            + " has no mapping of "
+                                            + state.nameOf(command.volume())
+                                            + "; list the mappings and correct the names"));
         }
         return step.applied(state.withMappings(command.host(), left));
     }
@@ -300,10 +294,12 @@ public final class HostRules {
     static Result unmapFromEvery(Step step, HostCommand.UnmapFromEveryHost command) {
         VolumeRecord volume = step.volume(command.volume());
         if (volume.anyHostLun() == -1) {
-            throw Rejection.notFound(
-                    "volume "
-                            + volume.name()
-                            + " is not mapped to every host; 'ashlar volume show' lists its mappings");
+            return StaleViews.released(step, _ -> true, volume.id())
+                    .orElseThrow(() ->
+                            Rejection.notFound(
+                                    "volume "
+                                            + volume.name()
+                                            + " is not mapped to every host; 'ashlar volume show' lists its mappings"));
         }
         return step.applied(volume.withAnyHostLun(-1));
     }

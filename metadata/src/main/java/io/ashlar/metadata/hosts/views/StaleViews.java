@@ -11,6 +11,7 @@ import io.ashlar.metadata.mirrors.Mirror;
 import io.ashlar.metadata.mirrors.MirrorCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.SortedMaps;
+import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
@@ -20,7 +21,10 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -34,6 +38,7 @@ public final class StaleViews {
     private final ControlState after;
     private final long index;
     private final ViewPolicy policy;
+    private final SortedMap<ViewerId, Integer> reusedLuns = new TreeMap<>();
     private MappingBook book;
 
     private StaleViews(Step step, ControlState after, ViewPolicy policy) {
@@ -65,6 +70,9 @@ public final class StaleViews {
         }
         change.remappedHosts().forEach(rule::checkLuns);
         change.presentVolumes().forEach(rule::checkAnyHostLun);
+        if (!rule.reusedLuns.isEmpty()) {
+            throw ViewRefusals.ofLuns(rule.book, rule.reusedLuns);
+        }
         volumes.forEach(volume -> rule.update(volume, isRollback(command, volume)));
         if (rule.policy == ViewPolicy.ASSUME_DETACHED) {
             StateChange.deletedHosts(step.state(), after).forEach(rule::forget);
@@ -84,16 +92,25 @@ public final class StaleViews {
                 });
     }
 
-    /** Returns the state without what a host may have of a volume that is not mapped to it. */
-    public static ControlState released(ControlState state, String host, VolumeId volume) {
+    /**
+     * Repeats an unmap with the flag: drops what some hosts may have of a volume that is not mapped
+     * to them.
+     *
+     * @return empty without the flag, or if they have nothing
+     */
+    public static Optional<Result> released(Step step, Predicate<String> isMeant, VolumeId volume) {
+        ControlState state = step.state();
         MappingBook book = state.mappingBook();
         for (ViewerId id : book.viewersOf(volume)) {
-            if (state.knownName(id.initiator()).equals(host)
-                    && !HostAccess.isMapped(state, host, volume)) {
+            if (step.viewPolicy() == ViewPolicy.ASSUME_DETACHED
+                    && isMeant.test(state.knownName(id.initiator()))
+                    && !HostAccess.isMapped(state, id.initiator(), volume)) {
                 book = book.withViewer(id, book.viewer(id).without(volume));
             }
         }
-        return state.withMappingBook(book);
+        return book.equals(state.mappingBook())
+                ? Optional.empty()
+                : Optional.of(step.applied(state.withMappingBook(book)));
     }
 
     /** Decides again, under the step's policy, on the initiators that a mapping keeps out. */
@@ -189,10 +206,11 @@ public final class StaleViews {
                 || mapped.equals(HostAccess.volumeAt(before, id.initiator(), lun))) {
             return;
         }
-        if (policy != ViewPolicy.ASSUME_DETACHED) {
-            throw ViewRefusals.ofLun(id, book.viewer(id), lun);
+        if (policy == ViewPolicy.ASSUME_DETACHED) {
+            book = book.withViewer(id, book.viewer(id).withoutLun(lun));
+        } else {
+            reusedLuns.putIfAbsent(id, lun);
         }
-        book = book.withViewer(id, book.viewer(id).withoutLun(lun));
     }
 
     // ---- contents

@@ -33,7 +33,7 @@ public final class ViewReports {
         }
         MappingBook book = state.mappingBook();
         for (ViewReport.Change change : report.changes()) {
-            book = ViewerSessions.changed(book, process, change, step.index());
+            book = ViewerSessions.changed(book, process, change, step);
         }
         for (ViewReport.Quiet quiet : report.quiet()) {
             book = withQuiet(book, process.node(), quiet, report.aliveNodes());
@@ -54,10 +54,13 @@ public final class ViewReports {
         }
         MappingBook book = ViewerSessions.withRoomFor(state.mappingBook(), id);
         Viewer viewer = ViewerSessions.opened(book.viewer(id), process, use.session().isid());
-        HostView view = viewer.views().getOrDefault(volume, HostView.begun(step.index(), false));
-        viewer =
-                viewer.withView(
-                        volume, view.withAccess().usedThrough(process.node(), use.isWrite()));
+        if (use.access() != ViewReport.Access.CAPACITY) {
+            HostView view =
+                    viewer.views().getOrDefault(volume, HostView.begun(step.index(), false));
+            boolean isWrite = use.access() == ViewReport.Access.WRITE;
+            viewer =
+                    viewer.withView(volume, view.withAccess().usedThrough(process.node(), isWrite));
+        }
         Viewer.Device device = viewer.luns().get(use.lun());
         if (id.usesLuns() && (device == null || !device.volume().equals(volume))) {
             viewer =

@@ -10,6 +10,7 @@ import io.ashlar.metadata.hosts.Viewer.Session;
 import io.ashlar.metadata.hosts.ViewerId;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.SortedMaps;
+import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,7 +43,7 @@ public final class ViewerSessions {
     }
 
     static MappingBook changed(
-            MappingBook book, ProcessId process, ViewReport.Change change, long index) {
+            MappingBook book, ProcessId process, ViewReport.Change change, Step step) {
         ViewerId id = change.session().viewer();
         String isid = change.session().isid();
         Viewer viewer = book.viewer(id);
@@ -50,10 +51,15 @@ public final class ViewerSessions {
         return switch (change.event()) {
             case OPENED -> book.withViewer(id, opened(viewer, process, isid));
             case LOST ->
-                    session == null || !session.isOpen() ? book : lost(book, id, session, index);
+                    session == null || !session.isOpen()
+                            ? book
+                            : lost(book, id, session, step.index());
             case LOGGED_OUT ->
                     book.withViewer(
-                            id, pruned(without(opened(viewer, process, isid), process, isid)));
+                            id,
+                            pruned(
+                                    without(opened(viewer, process, isid), process, isid),
+                                    step.state()));
         };
     }
 
@@ -114,10 +120,16 @@ public final class ViewerSessions {
                                         && device.volume().equals(each.getValue().volume()));
     }
 
-    private static Viewer pruned(Viewer viewer) {
-        if (viewer.isConnected()) {
-            return viewer;
+    /** A session on a removed node cannot log out, so it ends with the last one that can. */
+    private static Viewer pruned(Viewer former, ControlState state) {
+        if (former.isConnected()) {
+            return former;
         }
+        Viewer viewer =
+                former.withSessions(
+                        former.sessions().stream()
+                                .filter(each -> state.nodes().containsKey(each.process().node()))
+                                .toList());
         var views = new TreeMap<>(viewer.views());
         views.values().removeIf(view -> !viewer.mayHave(view.sinceIndex()));
         var luns = new TreeMap<>(viewer.luns());
