@@ -275,7 +275,7 @@ final class ReleasedDataIT {
         cluster.close();
         cluster.startNode(3);
         cluster.close();
-        List<String> start = new ArrayList<>(List.of("recovery", "start"));
+        List<String> start = new ArrayList<>(List.of("recovery", "start", "--yes"));
         for (int node = DevCluster.NODES; node >= 1; node--) {
             Program.run(
                             TIMEOUT,
