@@ -36,10 +36,14 @@ public record CodingChecks(ClusterSurvey survey, Raised raised) {
         }
     }
 
-    /** None without a leader, since a stale view would blame the wrong nodes. */
+    /**
+     * None without a leader, since a stale view would blame the wrong nodes, or before disks are
+     * open.
+     */
     private static List<Pool> codedPools(ClusterSurvey survey) {
+        boolean isKnown = survey.isInTouch() && !survey.state().versions().isTooOldToServe();
         return survey.state().pools().values().stream()
-                .filter(pool -> survey.isInTouch() && pool.coding().isActive())
+                .filter(pool -> isKnown && pool.coding().isActive())
                 .toList();
     }
 

@@ -110,7 +110,7 @@ public record NodeOperations(
         }
         boolean isDryRun = ChangeRequest.isCurrentDryRun();
         if (!isDryRun) {
-            control.submitAsCluster(UpgradeWait.announcement(node, node, UpgradeWait.ABSENT));
+            control.submit(UpgradeWait.announcement(node, node, UpgradeWait.ABSENT));
         }
         throw ControlException.conflict(
                 "in_use",

@@ -34,6 +34,11 @@ public record StopCheckOperations(ControlAccess control, ClusterOperations clust
             stopped.add(Lookup.node(state, id).id().value());
         }
         List<StopObstacle> obstacles = StopObstacles.of(cluster.survey(state), stopped);
+        Schemas.Condition wait = cluster.localStatus().upgradeWait().orElse(null);
+        if (wait != null && !obstacles.isEmpty()) {
+            // No node catches up during that wait, so only its own remedy helps.
+            obstacles = List.of(new StopObstacle(wait.code(), wait.message(), wait.remedy()));
+        }
         return new Schemas.StopCheck(obstacles.isEmpty(), List.copyOf(stopped), obstacles);
     }
 }

@@ -43,6 +43,12 @@ final class RecoveryReport {
                         + time
                         + " at index "
                         + saved.export().state().index());
+        if (saved.state().versions().isTooOldToServe()) {
+            lines.add(
+                    "Format version "
+                            + state.versions().active()
+                            + " is activated; all nodes need a release that supports it");
+        }
         for (Recovery unused : lineage.abandoned()) {
             lines.add(
                     "The recovery of "

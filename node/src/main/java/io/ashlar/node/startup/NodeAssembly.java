@@ -181,14 +181,15 @@ final class NodeAssembly {
             Shard shard) {}
 
     /**
+     * @param hasWaited whether the node has just seen the finalize, which its snapshot may lack
      * @throws OperatorException if the node cannot start
      */
-    void start() {
+    void start(boolean hasWaited) {
         Base base = openBase();
         ControlPlane control = startControlPlane(base);
         ControlState stored = control.metadata().state();
-        if (stored.isFounded() && stored.versions().isTooOldToServe()) {
-            onTooOld.run(); // as after a recovery from an old state export
+        if (!hasWaited && stored.isFounded() && stored.versions().isTooOldToServe()) {
+            onTooOld.run();
             return;
         }
         startExports(base, control);

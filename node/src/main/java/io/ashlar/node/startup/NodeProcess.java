@@ -34,11 +34,11 @@ public final class NodeProcess implements AutoCloseable {
     public static NodeProcess start(
             NodeConfiguration configuration, Consumer<OperatorException> fatal) {
         NodeProcess node = new NodeProcess(configuration, fatal);
-        node.start(WaitingNode.hasOldData(configuration));
+        node.start(WaitingNode.hasOldData(configuration), false);
         return node;
     }
 
-    private synchronized void start(boolean waits) {
+    private synchronized void start(boolean waits, boolean hasWaited) {
         Components components = new Components();
         // On a thread of its own, because it stops the component that asks for it.
         Runnable restart =
@@ -47,7 +47,7 @@ public final class NodeProcess implements AutoCloseable {
             if (waits) {
                 new WaitingNode(configuration, components, restart).start();
             } else {
-                new NodeAssembly(configuration, components, fatal, restart).start();
+                new NodeAssembly(configuration, components, fatal, restart).start(hasWaited);
             }
             running = components;
         } catch (RuntimeException | Error e) {
@@ -62,7 +62,7 @@ public final class NodeProcess implements AutoCloseable {
         }
         close();
         try {
-            start(waits);
+            start(waits, !waits);
         } catch (OperatorException e) {
             fatal.accept(e);
         } catch (RuntimeException | Error e) {

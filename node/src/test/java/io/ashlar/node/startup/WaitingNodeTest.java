@@ -157,7 +157,7 @@ class WaitingNodeTest {
             await("/v1/upgrade", REMEDY);
             assertThat(send("GET", "/v1/status")).contains(REMEDY);
             assertThat(send("POST", "/v1/upgrade/finalize")).contains("format_version", REMEDY);
-            assertThat(send("GET", "/v1/ok-to-stop?nodes=2")).contains("\"ok\":false");
+            assertThat(send("GET", "/v1/ok-to-stop?nodes=2")).contains("\"ok\":false", REMEDY);
             assertThat(send("GET", "/metrics")).contains("UPGRADE_WAITING");
             assertThatThrownBy(this::connectAsHost).isInstanceOf(ConnectException.class);
             assertThat(send("DELETE", "/v1/nodes/2?dryRun=true")).contains("would no longer wait");
@@ -169,9 +169,9 @@ class WaitingNodeTest {
         }
     }
 
-    /** The node has seen a newer version than that of the state export from which it recovers. */
+    /** As when only its Raft log was restored from an old copy. */
     @Test
-    void waitsAfterARecoveryFromAnOldExport() throws Exception {
+    void waitsWithAStateThatIsOlderThanItsDirectory() throws Exception {
         try (NodeDirectory directory = configuration.openDirectory()) {
             directory.noteFormat(FormatVersion.NEWEST.number());
         }
@@ -187,6 +187,7 @@ class WaitingNodeTest {
         assertThat(send("DELETE", "/v1/nodes/2")).contains("in_use", "no longer waits");
         await("/v1/local", "\"ready\":true");
         connectAsHost();
+        assertThat(send("GET", "/v1/audit")).contains("DELETE /v1/nodes/2");
         assertThat(send("GET", "/v1/upgrade")).contains("\"version\":5").doesNotContain(REMEDY);
         assertThat(send("POST", "/v1/upgrade/finalize")).contains("not supported by node 2");
     }

@@ -53,7 +53,8 @@ class UpgradedViewsTest extends ApiFixture {
         createBeforeTheFinalize();
         finalizeUpgrade();
         String rollback = "/v1/volumes/db/snapshots/monday/rollback";
-        assertThat(failure(send("POST", rollback, "{}"), 409).remedy()).contains("upgrade finalize");
+        assertThat(failure(send("POST", rollback, "{}"), 409).remedy())
+                .contains("upgrade finalize");
         succeed("POST", "volumes/db/snapshots/monday/rollback?assumeDetached=true", "{}");
         succeed("POST", "volumes/db/snapshots/monday/rollback", "{}");
     }
