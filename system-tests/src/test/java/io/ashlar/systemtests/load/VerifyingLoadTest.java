@@ -198,7 +198,8 @@ final class VerifyingLoadTest {
             awaitOperations(load, flush * OPERATIONS / 4);
             load.flush(target);
         }
-        awaitOperations(load, OPERATIONS + OPERATIONS / 8);
+        // Counted from here, because the workers may be far ahead of this thread.
+        awaitOperations(load, load.operations() + OPERATIONS / 8);
         load.stop(TIMEOUT);
         target.losePower();
         return load;
