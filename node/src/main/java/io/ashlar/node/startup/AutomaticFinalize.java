@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Registers a {@link WaitingNode} with its build, and activates the previous release's format
- * version once all nodes support it. Every waiting node does so, because the leader may run another
- * release. A node that is new to the cluster registers only afterwards.
+ * version once {@link UpgradeWait} awaits no node. Every waiting node does so, because the leader
+ * may run another release. A node that is new to the cluster registers only afterwards.
  */
 final class AutomaticFinalize {
     private static final Logger LOG = LoggerFactory.getLogger(AutomaticFinalize.class);
@@ -47,7 +47,7 @@ final class AutomaticFinalize {
         try {
             if (control.isInTouch() && isTooOld(control.current())) {
                 register();
-                finalizeIfSupported();
+                finalizeIfReady();
             }
         } catch (ControlException e) {
             logOnce("the upgrade is not finalized yet: " + e.getMessage());
@@ -78,7 +78,7 @@ final class AutomaticFinalize {
         }
     }
 
-    private void finalizeIfSupported() {
+    private void finalizeIfReady() {
         ControlState state = control.newest();
         if (state.isFounded() && UpgradeWait.awaited(state).isEmpty()) {
             control.submitAsCluster(
