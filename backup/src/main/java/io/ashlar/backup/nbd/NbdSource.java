@@ -12,8 +12,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The one image that a live import reads. NBD has no identifier for it, so two things stand in: the
- * export's name, which tells clones apart, and a digest of samples, which detects a reused name.
+ * The image that a live import reads. NBD has no image identifier, so it is identified by the
+ * export's name, which distinguishes clones, and a digest of samples, which detects a reused name.
  *
  * @param url the export's, with the digest as its fragment. Releases up to 0.7 ignore the fragment,
  *     and their imports have none.

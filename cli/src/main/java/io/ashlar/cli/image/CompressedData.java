@@ -5,7 +5,7 @@ import java.nio.ByteOrder;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
-/** Tells whether compressed data reaches its own end. The methods consume their buffers. */
+/** Checks that a compressed stream is complete. The methods consume their buffers. */
 final class CompressedData {
     private static final int ZSTD_MAGIC = 0xFD2F_B528;
     private static final int SINGLE_SEGMENT = 1 << 5;

@@ -7,8 +7,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Tells a clean detach from a forced one, which a CSI request does not. Kubernetes forces a detach
- * while the node's status still lists the volume as in use.
+ * Detects a forced detach, which a CSI request does not indicate. A detach is forced if the node's
+ * status still lists the volume as in use.
  */
 public record NodeVolumes(KubernetesApi api, String driver) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeVolumes.class);

@@ -50,7 +50,7 @@ final class RecordSize {
         this.onCounted = onCounted;
     }
 
-    /** Begins anew, with an upper bound on the record's ranges. */
+    /** Resets the count to an upper bound on the number of the record's ranges. */
     void reset(long ranges) {
         counted = 0;
         noted = ranges;
