@@ -27,7 +27,7 @@ info:
     of this document increases; ignore unknown fields. Changes with unknown fields or query
     parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
     body.
-  version: 1.15.0
+  version: 1.16.0
   x-ashlar-release: 0.7.0
   license:
     name: Apache License 2.0
@@ -2703,6 +2703,20 @@ paths:
       responses:
         '200': {description: The backup, content: {application/json: {schema: {$ref: '#/components/schemas/Backup'}}}}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/local/recovery:
+    post:
+      operationId: takeRecoveryStep
+      x-ashlar-handler: {call: cluster.recovery.takeStep, caller: true, direct: true, secret: true}
+      tags: [recovery]
+      summary: Take a step of a recovery on this node. For use by `ashlar recovery start`.
+      description: >-
+        A secure node accepts it only with another node's certificate, or its own.
+      x-ashlar-role: admin
+      x-ashlar-verbs: []
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/RecoveryStep'}}}}
+      responses:
+        '200': {description: What the step has found, content: {application/json: {schema: {$ref: '#/components/schemas/RecoveryReply'}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/recovery/release:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
@@ -3739,6 +3753,7 @@ components:
         hasHeadroom: {type: [boolean, 'null'], description: 'Whether rebuilds, moves, encoding and decoding may write to it'}
         indexNearlyFull: {type: [boolean, 'null'], description: Of the disk of `indexDirectory`}
         indexFull: {type: [boolean, 'null'], description: Whether it refuses writes because that disk is full}
+        foreign: {type: [boolean, 'null'], description: 'True if it belongs to another history than the cluster, or absent'}
     DeviceSettings:
       type: object
       additionalProperties: false
@@ -3759,6 +3774,7 @@ components:
       additionalProperties: false
       properties:
         force: {type: [boolean, 'null'], description: Even if it holds the only up-to-date replica of some data}
+        wipe: {type: [boolean, 'null'], description: 'Required for a foreign device, whose data is then deleted'}
     DeviceReplaced:
       type: object
       required: [failed, device]
@@ -3924,6 +3940,24 @@ components:
         saved: {type: string, format: date-time}
         current: {type: boolean, description: Whether a leader has confirmed that it is the newest state}
         contents: {type: string, description: 'The file, in Base64; the command prints it empty'}
+    RecoveryStep:
+      x-ashlar-builder: true
+      type: object
+      additionalProperties: false
+      properties:
+        step: {type: [string, 'null'], description: '`inventory`, `survey`, `stamp`, `begin` or `end`'}
+        cluster: {type: [string, 'null'], format: uuid}
+        run: {type: [string, 'null'], format: uuid, description: The same in all steps of one command}
+        stopCluster: {type: [boolean, 'null'], description: Whether the node stops although it has a leader}
+        devices: {type: [array, 'null'], items: {type: string, format: uuid}, description: All that take part}
+        generation: {type: [integer, 'null'], format: int64}
+        founder: {$ref: '#/components/schemas/RaftMember'}
+    RecoveryReply:
+      x-ashlar-secret: true
+      type: object
+      required: [contents]
+      properties:
+        contents: {type: string, description: 'In Base64, and in an internal format'}
     RecoveryStatus:
       type: object
       required: [open, held]

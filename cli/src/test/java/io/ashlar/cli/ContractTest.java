@@ -208,7 +208,7 @@ class ContractTest {
                 // SecureClusterIT, RecoveryIT, BackupIT, CheckIT and BenchIT run them.
                 .filter(line ->
                         !line.matches(
-                                "ashlar (dev|check|bench|backup extract|key create|log(in|out)|cluster (init|secure)|node (join|rejoin|enroll|run)|recovery (survey|start)).*"));
+                                "ashlar (dev|check|bench|backup extract|key create|log(in|out)|cluster (init|secure)|node (join|rejoin|enroll|run)|recovery start).*"));
     }
 
     /** Protects people and programs: what an example sends is what the contract takes. */

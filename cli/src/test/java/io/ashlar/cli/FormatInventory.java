@@ -12,7 +12,6 @@ import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
-import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.wire.proto.Format5Proto;
 import io.ashlar.metadata.wire.proto.Proto;
 import io.ashlar.replication.PeerMessage;
@@ -72,8 +71,7 @@ final class FormatInventory {
         for (String module : MODULES) {
             addGoldenFiles(module);
         }
-        List.of(Outcome.class, ControlState.class, StateExport.class, Survey.class)
-                .forEach(this::addType);
+        List.of(Outcome.class, ControlState.class, StateExport.class).forEach(this::addType);
         Proto.getDescriptor().getMessageTypes().forEach(this::addMessage);
         Format5Proto.getDescriptor().getMessageTypes().forEach(this::addMessage);
         var importer =

@@ -50,7 +50,7 @@ public final class ClusterFeatures {
         jobs = new JobOperations(control, status, stamps);
         settings = new SettingsOperations(control);
         upgrades = new UpgradeOperations(control, status);
-        recovery = new RecoveryOperations(control, local.raft());
+        recovery = new RecoveryOperations(control, local.raft(), local.recovery());
         scrubs = new ScrubOperations(control, status);
         digests = new DigestOperations(control, local.id(), local.devices());
     }

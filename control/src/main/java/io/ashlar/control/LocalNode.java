@@ -9,6 +9,7 @@ import io.ashlar.control.core.ImportWriter;
 import io.ashlar.control.core.LocalDevices;
 import io.ashlar.control.core.LocalKeys;
 import io.ashlar.control.core.LocalRaft;
+import io.ashlar.control.core.LocalRecovery;
 import io.ashlar.control.core.LocalStatus;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.ReplicationCounters;
@@ -39,6 +40,7 @@ public record LocalNode(
         LocalRaft raft,
         LocalDevices devices,
         LocalStatus status,
+        LocalRecovery recovery,
         Supplier<LocalKeys> keys,
         VolumeMoves moves,
         VolumeSnapshots snapshots,

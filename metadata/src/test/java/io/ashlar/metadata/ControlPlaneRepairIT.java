@@ -13,14 +13,13 @@ import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.recovery.SavedState;
+import io.ashlar.metadata.recovery.Survey;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
-import io.ashlar.metadata.state.Survey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -120,15 +119,7 @@ class ControlPlaneRepairIT {
             ControlPlaneRepair repair = repair(cluster, 1);
             StateExport log = repair.readLog().orElseThrow();
             assertThat(log.state()).isEqualTo(last);
-            var survey =
-                    new Survey(
-                            cluster.clusterId,
-                            last.nodes().get(new NodeId(1)),
-                            "",
-                            Optional.of(log),
-                            Optional.empty(),
-                            false,
-                            List.of());
+            var survey = new Survey(last.nodes().get(new NodeId(1)), "", List.of());
             ControlState first =
                     new RecoveryPlan(new SavedState(log, "the log", false), List.of(survey), 5000)
                             .state();

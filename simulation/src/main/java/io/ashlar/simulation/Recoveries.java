@@ -10,10 +10,10 @@ import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.recovery.SavedState;
+import io.ashlar.metadata.recovery.Survey;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.StateExport;
-import io.ashlar.metadata.state.Survey;
 import io.ashlar.replication.service.StoredReplicas;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.world.SimDisk;
@@ -22,7 +22,6 @@ import io.ashlar.simulation.world.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 
 /**
  * Stops all nodes in the middle of a run, and recovers the cluster from its newest state and a
@@ -134,15 +133,8 @@ record Recoveries(SimulatedCluster cluster) {
             disk.setFull(false, false);
             cluster.invariants().reloaded(disk);
             opened.add(OfflineReplicas.of(disk, process));
-            found.addAll(opened.getLast().survey());
+            found.addAll(opened.getLast().survey(_ -> true));
         }
-        return new Survey(
-                cluster.newest().clusterId(),
-                record,
-                "",
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                found);
+        return new Survey(record, "", found);
     }
 }

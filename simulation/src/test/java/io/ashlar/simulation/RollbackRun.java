@@ -331,8 +331,7 @@ final class RollbackRun {
         boolean hasDiverged = cluster.newest().timeline().divergesFrom(machine.history().stored());
         for (SimDisk disk : machine.disks()) {
             if (!disk.hasFailed()) {
-                OfflineReplicas.of(disk, offlineProcess(node))
-                        .discardNewer(cluster.newest(), hasDiverged);
+                OfflineReplicas.of(disk, offlineProcess(node)).discardNewer(cluster.newest());
             }
         }
         machine.history().replace(Timeline.NONE);

@@ -131,6 +131,7 @@ public final class DeviceDirectory {
                             PAGES,
                             SYNCED,
                             FlushStamp.FILE,
+                            DataDirectory.STAMP_FILE,
                             BACKUPS)) {
                 if (Files.exists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
                     Files.move(
@@ -188,6 +189,20 @@ public final class DeviceDirectory {
      */
     public static DeviceIdentity check(DeviceConfig config) {
         Path directory = config.directory();
+        DeviceIdentity identity = checkOwner(config);
+        if (!Files.isWritable(directory) || !Files.isWritable(database(directory))) {
+            throw new DeviceException(
+                    directory
+                            + " is not writable; mount it for writing and make it and its files"
+                            + " writable by the user of this process");
+        }
+
+        return identity;
+    }
+
+    /** Like {@link #check}, for a device that need not be writable. */
+    public static DeviceIdentity checkOwner(DeviceConfig config) {
+        Path directory = config.directory();
         DeviceIdentity identity =
                 DeviceIdentity.read(directory)
                         .orElseThrow(() ->
@@ -217,12 +232,6 @@ public final class DeviceDirectory {
                             + config.node()
                             + "; use that node's node.yaml, or correct the directory. Empty it only"
                             + " if its data is not needed");
-        }
-        if (!Files.isWritable(directory) || !Files.isWritable(database(directory))) {
-            throw new DeviceException(
-                    directory
-                            + " is not writable; mount it for writing and make it and its files"
-                            + " writable by the user of this process");
         }
         return identity;
     }

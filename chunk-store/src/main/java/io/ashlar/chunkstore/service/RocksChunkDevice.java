@@ -119,7 +119,7 @@ public final class RocksChunkDevice {
      *
      * @throws DeviceException if it does not
      */
-    public static void check(DeviceConfig config) {
-        DeviceDirectory.check(config);
+    public static void checkOwner(DeviceConfig config) {
+        DeviceDirectory.checkOwner(config);
     }
 }

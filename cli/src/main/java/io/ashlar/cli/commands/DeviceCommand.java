@@ -181,27 +181,64 @@ public final class DeviceCommand {
                             names = "--force",
                             description =
                                     "Replace it even if it may hold the last replica of some data.")
-                    boolean force) {
-        var request = new Schemas.ReplaceDevice(force);
-        if (device != null && index == null) {
+                    boolean force,
+            @Option(
+                            names = "--wipe",
+                            description =
+                                    "Delete the data of a foreign device, which belongs to another history than the cluster. Without DEVICE: of all foreign devices of the node.")
+                    boolean wipe) {
+        var request = new Schemas.ReplaceDevice(force, wipe ? true : null);
+        if (wipe && index == null) {
+            wipeAll(connection, node, device, request);
+        } else if (device != null && index == null) {
             Named found = findOneToReplace(connection, node, device);
             connection.change(
                     Action.of("set aside what is left on " + found.name),
                     Api.replaceDevice(node, found.id, request),
                     result -> replaced(node, result));
-        } else if (device == null && index != null) {
-            replaceAll(connection, node, index, request);
+        } else if (device == null && index != null && !wipe) {
+            replaceWithIndex(connection, node, index, request);
         } else {
             throw connection.usage("give either DEVICE or --index");
         }
     }
 
-    /** Replaces none unless all may be replaced. */
-    private static void replaceAll(
+    private static void wipeAll(
+            ConfirmingConnection connection,
+            int node,
+            @Nullable String device,
+            Schemas.ReplaceDevice request) {
+        List<UUID> named =
+                device == null
+                        ? List.of()
+                        : find(connection, node, device).stream().map(Named::id).toList();
+        List<Schemas.Device> foreign =
+                connection.call(Api.showNode(node)).devices().stream()
+                        .filter(each ->
+                                Boolean.TRUE.equals(each.foreign())
+                                        && (device == null || named.contains(each.id())))
+                        .toList();
+        if (foreign.isEmpty()) {
+            throw CliException.failed(
+                    "node %s reports no such foreign device; see 'ashlar node show %1$s'"
+                            .formatted(node));
+        }
+        String what =
+                foreign.stream()
+                        .map(each -> DeviceNames.of(each) + " (" + each.failure() + ")")
+                        .collect(Collectors.joining(", "));
+        replaceAll(
+                connection,
+                node,
+                foreign.stream().map(Schemas.Device::id).toList(),
+                Action.deleting("delete all data on node %s in %s".formatted(node, what)),
+                request);
+    }
+
+    private static void replaceWithIndex(
             ConfirmingConnection connection, int node, Path index, Schemas.ReplaceDevice request) {
-        ClusterClient client = connection.client();
         List<UUID> devices =
-                client.call(Api.showNode(node)).devices().stream()
+                connection.call(Api.showNode(node)).devices().stream()
                         .filter(each ->
                                 each.failure() != null
                                         && each.indexDirectory() != null
@@ -214,8 +251,23 @@ public final class DeviceCommand {
                     "node %s reports no failed device with its index in %s; see 'ashlar node show %s'"
                             .formatted(node, index, node));
         }
+        replaceAll(
+                connection,
+                node,
+                devices,
+                Action.of("format the devices %s of node %s".formatted(devices, node)),
+                request);
+    }
+
+    /** Replaces none unless all may be replaced. */
+    private static void replaceAll(
+            ConfirmingConnection connection,
+            int node,
+            List<UUID> devices,
+            Action action,
+            Schemas.ReplaceDevice request) {
+        ClusterClient client = connection.client();
         devices.forEach(each -> client.send(Api.replaceDevice(node, each, request).dryRun()));
-        var action = Action.of("format the devices %s of node %s".formatted(devices, node));
         ArrayNode results = JsonNodeFactory.instance.arrayNode();
         if (!connection
                 .confirmation()

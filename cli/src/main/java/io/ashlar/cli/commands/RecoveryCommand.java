@@ -9,7 +9,6 @@ import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.client.StaleViewOption;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.setup.RecoveryStartCommand;
-import io.ashlar.cli.setup.SurveyCommand;
 import io.ashlar.common.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +25,7 @@ import tools.jackson.databind.JsonNode;
 @Command(
         name = "recovery",
         description = "Back up the control state, and recover from a lost majority of the voters.",
-        subcommands = {SurveyCommand.class, RecoveryStartCommand.class},
+        subcommands = RecoveryStartCommand.class,
         addMethodSubcommands = false)
 public final class RecoveryCommand {
 

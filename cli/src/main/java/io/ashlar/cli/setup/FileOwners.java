@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Gives a node's files to the user that it runs as. Root leaves files of its own in a recovery, and
- * a reinstalled system may have another id for that user.
+ * Gives a node's files to the user that it runs as. A reinstalled system may have another id for
+ * that user.
  */
 public final class FileOwners {
     private FileOwners() {}
@@ -37,7 +37,8 @@ public final class FileOwners {
     }
 
     /** The directory holds the node's lock, and its owner gets the files that root creates. */
-    static void restoreMetadataDirectory(Path configuration, NodeFile node) throws IOException {
+    private static void restoreMetadataDirectory(Path configuration, NodeFile node)
+            throws IOException {
         createOnItsDisk(node.metadataDirectory(), MountTable.SYSTEM);
         if (NodeSetup.isService(configuration)) {
             Files.setOwner(node.metadataDirectory(), NodeSetup.serviceUser());

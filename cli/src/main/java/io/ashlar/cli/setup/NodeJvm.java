@@ -119,8 +119,8 @@ public final class NodeJvm {
         return line;
     }
 
-    /** The command line that surveys or recovers a stopped node. */
-    static List<String> recovery(Path configuration, Path temporary, List<String> arguments) {
+    /** The command line that recovers a cluster. */
+    static List<String> recovery(Path configuration, List<String> arguments) {
         List<String> options =
                 List.of(
                         "-XX:MaxRAMPercentage=50",
@@ -129,11 +129,7 @@ public final class NodeJvm {
                         "--enable-native-access=ALL-UNNAMED",
                         "--sun-misc-unsafe-memory-access=allow");
         List<String> line =
-                java(
-                        options,
-                        "io.ashlar.node.startup.RecoveryMain",
-                        configuration.toString(),
-                        temporary.toString());
+                java(options, "io.ashlar.node.startup.RecoveryMain", configuration.toString());
         line.addAll(arguments);
         return line;
     }

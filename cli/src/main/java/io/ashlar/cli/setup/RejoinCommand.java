@@ -5,6 +5,7 @@ import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Invocation;
 import io.ashlar.cli.common.NodePort;
 import io.ashlar.common.Reason;
+import io.ashlar.common.files.DataDirectory;
 import io.ashlar.common.files.DurableFile;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,7 +27,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "rejoin",
         description = {
-            "Bring back a node that has lost its Raft log, or whose cluster was recovered; then start it.",
+            "Bring back a node that has lost its Raft log, or whose history has diverged; then start it.",
             "A node that has its configuration needs no options. On a reinstalled machine, give the options of 'ashlar node join'."
                     + " The node keeps its id, and the data on its disks catches up."
         })
@@ -48,15 +50,21 @@ public final class RejoinCommand implements Runnable {
     @Option(
             names = "--discard-newer-data",
             description =
-                    "Let the cluster overwrite writes that only this node has, because the cluster was recovered without it, or another node was restored from an earlier image. Also rejoin a recovered cluster although a disk is missing.")
+                    "Let the cluster overwrite this node's kept replicas, which have writes that were lost when another node's disk was restored from an image.")
     private boolean discards;
+
+    @Option(
+            names = "--new-disks",
+            description =
+                    "Confirm that its empty data directories are new disks, and not the mount points of former ones. Otherwise they are not formatted.")
+    private boolean hasNewDisks;
 
     @Override
     public void run() {
         byte[] marker =
                 (discards ? "discard-newer-data\n" : "").getBytes(StandardCharsets.US_ASCII);
         Set<String> given = new TreeSet<>(invocation.givenOptions());
-        given.removeAll(Set.of("--config", "--dry-run", "--discard-newer-data"));
+        given.removeAll(Set.of("--config", "--dry-run", "--discard-newer-data", "--new-disks"));
         if (Files.exists(options.configuration)) {
             if (!given.isEmpty()) {
                 throw CliException.failed(
@@ -66,10 +74,14 @@ public final class RejoinCommand implements Runnable {
             markConfigured(marker);
         } else if (given.contains("--address") && (given.contains("--data") || options.isWitness)) {
             source.check(invocation);
+            refuseEmptyDisks(options.dataDirectories);
             var choice = new IdChoice(options.at(options.address, NodePort.RAFT), id, true);
             NodeSetup setup =
                     new NodeSetup(
-                            options, invocation, Optional.of(metadata -> mark(metadata, marker)));
+                            options,
+                            invocation,
+                            Optional.of(
+                                    metadata -> mark(metadata, options.dataDirectories, marker)));
             JoinCommand.join(setup, options, source, choice);
         } else {
             throw invocation.usage(
@@ -92,7 +104,7 @@ public final class RejoinCommand implements Runnable {
                 return;
             }
             FileOwners.restoreInstallation(configuration, node);
-            mark(metadata, marker);
+            mark(metadata, node.dataDirectories(), marker);
             FileOwners.followMetadataDirectory(metadata, node.storage());
         } catch (IOException e) {
             throw CliException.failed(
@@ -114,7 +126,33 @@ public final class RejoinCommand implements Runnable {
         }
     }
 
-    private static void mark(Path metadata, byte[] marker) throws IOException {
+    private static List<Path> empty(List<Path> disks) {
+        return disks.stream()
+                .filter(disk ->
+                        Files.isDirectory(disk)
+                                && Files.notExists(disk.resolve(DataDirectory.IDENTITY_FILE)))
+                .toList();
+    }
+
+    private void refuseEmptyDisks(List<Path> disks) {
+        if (!hasNewDisks && !empty(disks).isEmpty()) {
+            throw CliException.failed(
+                    "there is no device in %s; mount the former disks there, or add --new-disks if these are new ones"
+                            .formatted(empty(disks)));
+        }
+    }
+
+    /** The node then joins the newest generation that answers, also if a recovery was given up. */
+    private void mark(Path metadata, List<Path> disks, byte[] marker) throws IOException {
+        if (hasNewDisks) {
+            for (Path disk : empty(disks)) {
+                DurableFile.write(
+                        disk.resolve(DataDirectory.NEW_DISK_MARKER),
+                        new byte[0],
+                        DurableFile.PUBLIC);
+            }
+        }
         DurableFile.write(metadata.resolve(MARKER), marker, DurableFile.PUBLIC);
+        Files.deleteIfExists(metadata.resolve("superseded"));
     }
 }

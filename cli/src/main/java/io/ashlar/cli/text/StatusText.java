@@ -287,7 +287,8 @@ public final class StatusText {
 
     private static String deviceState(Schemas.Device device) {
         if (device.failure() != null) {
-            return "failed: " + device.failure();
+            return (Boolean.TRUE.equals(device.foreign()) ? "foreign: " : "failed: ")
+                    + device.failure();
         }
         Boolean writable = device.writable();
         if (writable == null) {

@@ -18,6 +18,12 @@ public final class DataDirectory {
     /** Followed by an id: the file with which an operator confirms a replaced disk. */
     public static final String REPLACES_PREFIX = "replaces-";
 
+    /** The file with which an operator confirms a new disk, if the former device is unknown. */
+    public static final String NEW_DISK_MARKER = REPLACES_PREFIX + "unknown";
+
+    /** Says to which generations of the cluster the device belongs. */
+    public static final String STAMP_FILE = "generation";
+
     /** Followed by 2 to 16: the directory of a further device on a large disk. */
     public static final String PART_PREFIX = "part-";
 

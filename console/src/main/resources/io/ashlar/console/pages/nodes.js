@@ -98,7 +98,7 @@ function portals({ witness, addresses: { iscsiPortals, nvmePortals, nvmeRdmaPort
 /** @param {Disk} disk */
 function diskState({ device }) {
   if (device.failure) {
-    return html`${badge("Failed", "critical")}<small>${sentence(device.failure)}</small>`;
+    return html`${badge(device.foreign ? "Foreign" : "Failed", "critical")}<small>${sentence(device.failure)}</small>`;
   }
   if (device.writable == null) {
     return badge("Unknown", "neutral");

@@ -33,7 +33,7 @@ record RecoveryChecks(ClusterSurvey survey, Raised raised) {
             raised.add(
                     newerData(
                             node,
-                            "the cluster lacks, because a voter was restored from an earlier image; it does not start"));
+                            "the cluster lacks, because a voter was restored from an earlier image; it serves no hosts"));
         }
         if (state.recovery().isOpen()) {
             raised.add(
@@ -49,7 +49,8 @@ record RecoveryChecks(ClusterSurvey survey, Raised raised) {
                 Subjects.node(node.value()),
                 "node %s keeps acknowledged writes or changes that %s"
                         .formatted(node.value(), lack),
-                "stop the hosts' I/O, and choose which data to keep: 'ashlar recovery start' on that node keeps its data, and"
-                        + " 'ashlar node rejoin --discard-newer-data' there keeps the cluster's");
+                ("stop the hosts' I/O, and choose which data to keep: 'ashlar recovery start --stop-cluster --keep %s' keeps that node's, and"
+                                + " 'ashlar node rejoin --discard-newer-data' there keeps the cluster's")
+                        .formatted(node.value()));
     }
 }

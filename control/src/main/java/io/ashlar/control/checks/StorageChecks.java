@@ -55,7 +55,14 @@ record StorageChecks(ClusterSurvey survey, Raised raised) {
     private void checkDevice(int node, Schemas.Device device) {
         String subject = "device/" + device.id();
         String name = "node " + node + ": device " + device.id();
-        if (device.failure() != null) {
+        if (Boolean.TRUE.equals(device.foreign())) {
+            raised.add(
+                    HealthCode.DEVICE_FOREIGN,
+                    subject,
+                    name + " in " + device.directory() + " is not used: " + device.failure(),
+                    "it may have newer data than the cluster: to keep that, see docs/recovery.md; to delete it, run 'ashlar device replace %s --wipe'"
+                            .formatted(node));
+        } else if (device.failure() != null) {
             raised.add(
                     HealthCode.DEVICE_FAILED,
                     subject,

@@ -189,7 +189,8 @@ public record ClusterOperations(
                 disks.isEmpty() ? null : disks,
                 space != null && space.hasHeadroom() && failure == null,
                 index.map(each -> each.isNearlyFull(localDevices.nearlyFullPercent())).orElse(null),
-                index.map(IndexSpace::isFull).orElse(null));
+                index.map(IndexSpace::isFull).orElse(null),
+                device.isForeign() ? true : null);
     }
 
     /** The status as the caller's project may see it. */
@@ -198,7 +199,14 @@ public record ClusterOperations(
     }
 
     private Schemas.Status wholeStatus() {
-        ControlState state = control.newestKnown();
+        ControlState view = control.newestKnown();
+        ControlState stored = localStatus.storedState();
+        boolean isLoaded =
+                view.isFounded()
+                        || control.isInTouch()
+                        || !stored.isInitialized()
+                        || view.index() > stored.index();
+        ControlState state = isLoaded ? view : stored;
         ClusterSurvey survey = survey(state);
         Map<NodeId, Schemas.Local> answers = survey.answers();
         ClusterViews views = new ClusterViews(state, answers, raft.voters(), survey.heard());

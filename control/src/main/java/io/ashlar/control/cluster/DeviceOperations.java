@@ -71,6 +71,17 @@ public record DeviceOperations(
                     "device " + found.directory() + " works",
                     "only a device that has failed is replaced; to take out one that works, start with 'ashlar device drain'");
         }
+        if (found.isForeign() != Boolean.TRUE.equals(request.wipe())) {
+            throw found.isForeign()
+                    ? ControlException.conflict(
+                            "foreign",
+                            "device " + found.directory() + " is foreign: " + found.failure().get(),
+                            "to delete that data, pass --wipe; to keep it, see docs/recovery.md")
+                    : ControlException.conflict(
+                            "device",
+                            "device " + found.directory() + " is not foreign",
+                            "leave out --wipe");
+        }
         Optional<String> loss = LastCopies.on(cluster.survey(state), record.id(), id);
         loss.ifPresent(what ->
                 checkMayDiscard(

@@ -1,9 +1,11 @@
 package io.ashlar.control.cluster;
 
 import io.ashlar.api.Schemas;
+import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalRaft;
+import io.ashlar.control.core.LocalRecovery;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.core.Timestamps;
 import io.ashlar.metadata.cluster.ClusterCommand;
@@ -16,8 +18,17 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 
-/** Requests about state exports, and about volumes held by a recovery. */
-public record RecoveryOperations(ControlAccess control, LocalRaft raft) {
+/** Requests about state exports, the steps of a recovery, and the volumes that it holds. */
+public record RecoveryOperations(ControlAccess control, LocalRaft raft, LocalRecovery local) {
+
+    /** A recovery can undo locks and revocations, so no token may take part in it. */
+    public Schemas.RecoveryReply takeStep(Schemas.RecoveryStep step, Caller caller) {
+        if (!caller.token().isEmpty() && !caller.isNode()) {
+            throw ControlException.forbidden(
+                    "only a node may send this", "run 'ashlar recovery start' as root on a node");
+        }
+        return new Schemas.RecoveryReply(Base64.getEncoder().encodeToString(local.take(step)));
+    }
 
     /** Works without a leader, when it is needed most. */
     public Schemas.Backup backup() {

@@ -63,6 +63,11 @@ public record Caller(String address, String user, String token, Grant grant) {
         return "root@" + node;
     }
 
+    /** Whether a node's certificate authenticated a request that the node makes for itself. */
+    public boolean isNode() {
+        return token.startsWith("@") && tokenHash().isEmpty() && grant instanceof ByRole;
+    }
+
     /** Empty unless an API token authenticated the caller. */
     public String tokenHash() {
         return grant instanceof ByRole(_, String hash) ? hash : "";

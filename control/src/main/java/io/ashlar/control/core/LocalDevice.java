@@ -11,13 +11,15 @@ import java.util.Optional;
  * @param device empty if it has failed
  * @param failure the reason, if it has failed
  * @param indexDisk the directory on another disk that is configured for its index
+ * @param isForeign whether it belongs to another history; it then counts as failed
  */
 public record LocalDevice(
         DeviceId id,
         Path directory,
         Optional<ChunkDevice> device,
         Optional<String> failure,
-        Optional<Path> indexDisk) {
+        Optional<Path> indexDisk,
+        boolean isForeign) {
     /**
      * Where its index and journal are, if on another disk. Empty for a failed device, whose disk
      * may hang.

@@ -3,6 +3,7 @@ package io.ashlar.control.core;
 import io.ashlar.api.Schemas;
 import io.ashlar.common.ProcessId;
 import io.ashlar.metadata.planning.Links;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.transport.LinkStatus;
 import java.time.Duration;
@@ -22,6 +23,11 @@ public interface LocalStatus {
     /** Present while it runs only Raft and the API, because the format version is too old. */
     default Optional<Schemas.Condition> upgradeWait() {
         return Optional.empty();
+    }
+
+    /** The state from its disks, which it shows while it has loaded none from Raft. */
+    default ControlState storedState() {
+        return ControlState.initial();
     }
 
     /** Names of its components that make no progress; normally empty. */

@@ -130,13 +130,15 @@ public final class HealthRules {
                 && !hasFailed(node.id(), device);
     }
 
-    /** Whether the node runs no data path, because the cluster's format version is too old. */
+    /** Whether the node runs no data path: it is in standby, or waits for an upgrade. */
     private boolean isWaiting(NodeRecord node) {
         Schemas.Local answer = answers.get(node.id());
         return answer != null
                 && answer.conditions() != null
                 && answer.conditions().stream()
-                        .anyMatch(each -> each.code().equals(HealthCode.UPGRADE_WAITING.name()));
+                        .anyMatch(each ->
+                                each.code().equals(HealthCode.UPGRADE_WAITING.name())
+                                        || each.code().equals(HealthCode.NODE_STANDBY.name()));
     }
 
     /**

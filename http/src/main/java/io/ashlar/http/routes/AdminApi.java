@@ -54,6 +54,7 @@ public final class AdminApi {
                     "POST /v1/join-tokens/{id}/revoke",
                     "POST /v1/join",
                     "POST /v1/witness-certificates",
+                    "POST /v1/local/recovery",
                     "POST /v1/recovery/release",
                     "POST /v1/recovery/finish");
 
@@ -100,10 +101,12 @@ public final class AdminApi {
                 .isPresent();
     }
 
-    /** Whether the request or its response carries up to 1 MiB of volume data. */
+    /** Whether the request or its response carries up to 1 MiB of volume data, or of device ids. */
     public boolean carriesPiece(String method, String path) {
         return route(method, path)
-                .filter(route -> route.isDirect() && route.pattern().getLast().equals("data"))
+                .filter(route ->
+                        route.isDirect()
+                                && Set.of("data", "recovery").contains(route.pattern().getLast()))
                 .isPresent();
     }
 

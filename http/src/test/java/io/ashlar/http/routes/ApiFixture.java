@@ -268,6 +268,9 @@ public class ApiFixture {
                     raft,
                     this,
                     status,
+                    step ->
+                            String.valueOf(step.step())
+                                    .getBytes(java.nio.charset.StandardCharsets.UTF_8),
                     keys,
                     MOVES,
                     snapshots,

@@ -356,6 +356,15 @@ class HealthCodesTest extends ApiFixture {
                 yield new Problem("link/1-3", () -> ucxRefusal = Optional.empty());
             }
             case DEVICE_FAILED -> device("'failure': 'I/O error'");
+            case DEVICE_FOREIGN -> device("'failure': 'of another history', 'foreign': true");
+            case NODE_STANDBY ->
+                    local(
+                            "node/1",
+                            () ->
+                                    List.of(
+                                            HealthCode.NODE_STANDBY.about(
+                                                    "node/1", "node 1 has no Raft log; rejoin it")),
+                            List::of);
             case DISK_FAILING ->
                     device(
                             "'disks': [{'name': 'sda', 'status': 'FAILING', 'problem': 'it fails'}]");

@@ -89,7 +89,7 @@ class UpgradeApiTest extends ApiFixture {
      */
     @Test
     void aRequestToAPeerLeavesOutUnusedFields() {
-        assertThat(ClientJson.MAPPER.writeValueAsString(new Schemas.ReplaceDevice(null)))
+        assertThat(ClientJson.MAPPER.writeValueAsString(new Schemas.ReplaceDevice(null, null)))
                 .isEqualTo("{}");
     }
 }

@@ -102,7 +102,7 @@ final class FirstStart {
                 .filter(which)
                 .findFirst()
                 .ifPresent(answer -> {
-                    throw new EngineException(
+                    throw new EngineException.LostLog(
                             RaftDirectory.lost(
                                     config, "is empty, but " + answer.witness() + " " + what));
                 });

@@ -168,7 +168,7 @@ final class LogTail {
     }
 
     private static EngineException damaged(Path segment, long at, String problem) {
-        return new EngineException(
+        return new EngineException.LostLog(
                 "metadata log "
                         + segment
                         + " is damaged at byte "

@@ -90,11 +90,11 @@ final class RaftDirectory implements AutoCloseable {
                 return Use.RECOVER;
             }
             if (identity.isInUse()) {
-                throw new EngineException(lost(config, "has lost its log"));
+                throw new EngineException.LostLog(lost(config, "has lost its log"));
             }
             // The first start was interrupted before the node joined.
         } else if (!list(raft()).isEmpty()) {
-            throw new EngineException(
+            throw new EngineException.LostLog(
                     "metadata directory "
                             + config.directory()
                             + " holds a log but not its identity file; restore the file, or run 'ashlar node rejoin'");
@@ -103,7 +103,7 @@ final class RaftDirectory implements AutoCloseable {
             return Use.FORMAT_TO_JOIN;
         }
         if (!config.bootstrap()) {
-            throw new EngineException(lost(config, "is empty"));
+            throw new EngineException.LostLog(lost(config, "is empty"));
         }
         return Use.FORMAT_AS_VOTER;
     }

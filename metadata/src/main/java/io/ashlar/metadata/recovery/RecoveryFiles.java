@@ -2,7 +2,6 @@ package io.ashlar.metadata.recovery;
 
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.state.StateExport;
-import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.wire.StateExportCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -11,9 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * Exports and surveys as bytes. Decoding throws {@link io.ashlar.common.data.WireFormatException}.
- */
+/** State exports as bytes. Decoding throws {@link io.ashlar.common.data.WireFormatException}. */
 public final class RecoveryFiles {
     private RecoveryFiles() {}
 
@@ -23,24 +20,10 @@ public final class RecoveryFiles {
         return ByteBufUtil.getBytes(out);
     }
 
-    public static byte[] encode(Survey survey) {
-        ByteBuf out = Unpooled.buffer();
-        StateExportCodec.write(out, survey);
-        return ByteBufUtil.getBytes(out);
-    }
-
     public static StateExport readExport(Path file) throws IOException {
-        return StateExportCodec.readExport(read(file));
-    }
-
-    public static Survey readSurvey(Path file) throws IOException {
-        return StateExportCodec.readSurvey(read(file));
-    }
-
-    private static ByteBuf read(Path file) throws IOException {
         if (Files.size(file) > StateExportCodec.FILE_BYTES_MAX) {
-            throw new WireFormatException("it is too large for a state export or a survey");
+            throw new WireFormatException("it is too large for a state export");
         }
-        return Unpooled.wrappedBuffer(Files.readAllBytes(file));
+        return StateExportCodec.readExport(Unpooled.wrappedBuffer(Files.readAllBytes(file)));
     }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.recovery;
 
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
@@ -25,10 +26,10 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.RecoveredCopies;
 import io.ashlar.metadata.state.Recovery;
-import io.ashlar.metadata.state.StateExport;
-import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -36,9 +37,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -57,8 +61,7 @@ public final class RecoveryPlan {
     private final SavedState saved;
     private final ControlState old;
     private final List<Survey> surveys;
-    private final Recovery former;
-    private final List<NodeId> missingWitnesses;
+    private final boolean lacksWitness;
     private final long generation;
     private final long epoch;
     private final TreeMap<PgId, List<Found>> found = new TreeMap<>();
@@ -68,50 +71,60 @@ public final class RecoveryPlan {
     private final TreeSet<Integer> unknownPools = new TreeSet<>();
     private final Set<Integer> poolsWithStripes = new TreeSet<>();
     private final List<Long> cancelledJobs = new ArrayList<>();
+    private final Set<VolumeId> lackingFragments = new TreeSet<>();
+    private final SortedMap<VolumeId, String> losses = new TreeMap<>();
+    private final SortedSet<NodeId> keepingNodes = new TreeSet<>();
     private boolean isOutdated;
     private ControlState state;
 
-    /**
-     * @param lineage of surveys of different nodes; the first has a device, and becomes the only
-     *     voter
-     * @param nowMillis since 1970
-     */
-    public RecoveryPlan(Lineage lineage, long nowMillis) {
-        this(lineage.saved(), lineage.surveys(), lineage.abandoned(), nowMillis);
-    }
-
-    /** For a cluster that has no other generation than that of the saved state. */
+    /** For a cluster without a witness, and without kept replicas. */
     public RecoveryPlan(SavedState saved, List<Survey> surveys, long nowMillis) {
-        this(saved, surveys, List.of(), nowMillis);
+        this(saved, surveys, nowMillis, false, (_, _) -> false);
     }
 
-    private RecoveryPlan(
-            SavedState saved, List<Survey> surveys, List<Recovery> abandoned, long nowMillis) {
+    /**
+     * @param surveys of different nodes, of which one has a device
+     * @param nowMillis since 1970
+     * @param lacksWitness whether a witness and a server may have continued without these nodes
+     * @param isKept whether the operator keeps the history of a device
+     */
+    RecoveryPlan(
+            SavedState saved,
+            List<Survey> surveys,
+            long nowMillis,
+            boolean lacksWitness,
+            BiPredicate<NodeId, DeviceId> isKept) {
         this.saved = saved;
         this.old = StoredSplits.splitState(FormerMachine.finalized(saved.state()), surveys);
         this.isOutdated = !old.pools().equals(saved.state().pools());
-        this.surveys = List.copyOf(surveys);
-        this.missingWitnesses = missingWitnesses(old, surveys);
-        Recovery before = old.recovery();
-        for (Recovery unused : abandoned) {
-            before = before.thenAbandoning(unused);
-        }
-        this.former = before;
+        this.surveys =
+                surveys.stream()
+                        .sorted(Comparator.comparing(each -> each.node().devices().isEmpty()))
+                        .toList();
+        this.lacksWitness = lacksWitness;
         this.state = old.at(old.index() + 1);
-        this.generation =
-                Math.max(
-                        nowMillis,
-                        former.history().mapToLong(Recovery::generation).max().orElse(0) + 1);
+        this.generation = Math.max(nowMillis, old.recovery().generation() + 1);
+        boolean prefersKept = false;
         for (Survey survey : surveys) {
-            StoredSplits.splitReplicas(survey.replicas(), old)
-                    .forEach(replica ->
-                            found.computeIfAbsent(replica.group(), _ -> new ArrayList<>())
-                                    .add(new Found(survey.node().id(), replica)));
+            for (Survey.Replica replica : StoredSplits.splitReplicas(survey.replicas(), old)) {
+                var each = new Found(survey.node().id(), replica);
+                PgConfig group = old.placementGroups().get(replica.group());
+                if (group != null
+                        && !each.isMemberOf(group)
+                        && replica.isGivenUpBy(old.recovery())) {
+                    continue; // an interrupted recovery has not discarded it yet
+                }
+                found.computeIfAbsent(replica.group(), _ -> new ArrayList<>()).add(each);
+                if (group != null && each.isKeptIn(group)) {
+                    keepingNodes.add(each.node());
+                    prefersKept |= isKept.test(each.node(), replica.device());
+                }
+            }
         }
         // By the clock, so that two recoveries from one state do not give their entries one epoch.
         this.epoch = Math.max(highestEpoch() + GAP, generation);
         recoverNodes();
-        recoverGroups();
+        recoverGroups(prefersKept);
         recoverCodings();
         recoverVolumes(nowMillis);
         isOutdated |= saved.mayBeOld() || !holds.isEmpty() || !unknownPools.isEmpty();
@@ -125,31 +138,10 @@ public final class RecoveryPlan {
         state = state.inTerm(Timeline.Segment.RECOVERY, () -> generation);
     }
 
-    /**
-     * A survey confirms the state only if it has a state of the same history. That of a reinstalled
-     * node has none.
-     */
-    private static List<NodeId> missingWitnesses(ControlState state, List<Survey> surveys) {
-        Set<NodeId> missing = new TreeSet<>(state.nodes().keySet());
-        surveys.stream()
-                .filter(survey ->
-                        Stream.concat(survey.log().stream(), survey.export().stream())
-                                .anyMatch(own -> !divergesFrom(own, state)))
-                .forEach(survey -> missing.remove(survey.node().id()));
-        return missing.stream().allMatch(state::isWitness)
-                ? List.of()
-                : missing.stream().filter(state::isWitness).toList();
-    }
-
-    private static boolean divergesFrom(StateExport export, ControlState state) {
-        return export.generation() == state.recovery().generation()
-                && export.state().timeline().divergesFrom(state.timeline());
-    }
-
     private long highestEpoch() {
         return Stream.of(
                         old.placementGroups().values().stream().map(PgConfig::epoch),
-                        former.history().map(Recovery::epoch),
+                        Stream.of(old.recovery().epoch()),
                         found.values().stream()
                                 .flatMap(List::stream)
                                 .map(each -> each.replica().epoch()))
@@ -188,12 +180,12 @@ public final class RecoveryPlan {
                                 old.access().sso()));
     }
 
-    private void recoverGroups() {
+    private void recoverGroups(boolean prefersKept) {
         List<NodeRecord> nodes = surveys.stream().map(Survey::node).toList();
         Map<Integer, List<PgConfig>> byPool = new TreeMap<>();
         for (PgConfig group : old.placementGroups().values()) {
             List<Found> replicas = found.getOrDefault(group.id(), List.of());
-            ReplicaChoice choice = ReplicaChoice.of(group, replicas, nodes, old.recovery());
+            ReplicaChoice choice = ReplicaChoice.of(group, replicas, nodes, prefersKept);
             isOutdated |=
                     replicas.stream().anyMatch(each -> each.replica().epoch() > group.epoch());
             choices.put(group.id(), choice);
@@ -235,6 +227,9 @@ public final class RecoveryPlan {
             if (layer.layer() == ChunkId.STRIPE_MAP_LAYER) {
                 poolsWithStripes.add(replica.group().pool());
                 continue;
+            }
+            if (layer.lacksFragments()) {
+                lackingFragments.add(layer.volume());
             }
             chunks.computeIfAbsent(layer.volume(), _ -> new TreeMap<>())
                     .computeIfAbsent(
@@ -307,6 +302,16 @@ public final class RecoveryPlan {
         for (VolumeRecord volume : state.volumes().values()) {
             if (doubtful.stream().anyMatch(group -> mayLieIn(volume, group))) {
                 hold(volume.id(), Hold.LOST_WRITES);
+                losses.put(
+                        volume.id(),
+                        "writes that no surveyed replica has, or that belong to the other history");
+            }
+            if (lackingFragments.contains(volume.id())
+                    || !Collections.disjoint(lackingFragments, volume.layers().sources())) {
+                losses.merge(
+                        volume.id(),
+                        "encoded blocks that have too few fragments left",
+                        (a, b) -> a + "; " + b);
             }
             if (isOutdated && old.volumes().containsKey(volume.id())) {
                 holdOld(volume);
@@ -318,10 +323,10 @@ public final class RecoveryPlan {
     private boolean mayLackWrites(PgId group) {
         ReplicaChoice choice = Objects.requireNonNull(choices.get(group));
         return !choice.isInSync()
-                || !missingWitnesses.isEmpty()
+                || lacksWitness
                 || (isOutdated
                         && choice.replica().sequence() == 0
-                        && !absentNodes().isEmpty()
+                        && hasAbsentDevices()
                         && state.servers().size() > pool(group.pool()).replicas());
     }
 
@@ -382,18 +387,8 @@ public final class RecoveryPlan {
         long highestVolume = 0;
         for (List<Found> replicas : found.values()) {
             for (Found each : replicas) {
-                Survey.Replica replica = each.replica();
-                for (Survey.Layer layer : replica.layers()) {
+                for (Survey.Layer layer : each.replica().layers()) {
                     highestVolume = Math.max(highestVolume, layer.volume().value());
-                }
-                if (unknownPools.contains(replica.group().pool())) {
-                    positions.merge(
-                            replica.group(),
-                            new Recovery.Position(replica.epoch(), replica.sequence()),
-                            (a, b) ->
-                                    new Recovery.Position(
-                                            Math.max(a.epoch(), b.epoch()),
-                                            Math.max(a.sequence(), b.sequence())));
                 }
             }
         }
@@ -411,7 +406,7 @@ public final class RecoveryPlan {
                                         positions,
                                         isOpen,
                                         holds,
-                                        former.asFormer()));
+                                        Optional.empty()));
     }
 
     /** The first state of the new generation. */
@@ -432,43 +427,23 @@ public final class RecoveryPlan {
                 .toList();
     }
 
-    /**
-     * The witnesses whose Raft logs no survey has, if a server's state is missing too. Together
-     * they may have continued without the surveyed nodes.
-     */
-    public List<NodeId> missingWitnesses() {
-        return missingWitnesses;
+    /** The volumes that lose data, each with a description. */
+    SortedMap<VolumeId, String> losses() {
+        return Collections.unmodifiableSortedMap(losses);
     }
 
-    /** The groups that continue with a kept replica, and lose what their members wrote since. */
-    public List<PgId> keptGroups() {
-        return choices.keySet().stream().filter(this::continuesWithKept).toList();
+    /** The nodes with kept replicas (docs/protocol.md, "Kept replicas"). */
+    List<NodeId> keepingNodes() {
+        return List.copyOf(keepingNodes);
     }
 
-    /** The nodes with the replicas of {@link #keptGroups}. */
-    public List<NodeId> keepingNodes() {
-        return keptGroups().stream()
-                .flatMap(group -> found.getOrDefault(group, List.of()).stream())
-                .filter(each -> each.isKeptIn(groupOf(each.replica().group())))
-                .map(Found::node)
-                .distinct()
-                .toList();
-    }
-
-    private boolean continuesWithKept(PgId group) {
-        return found.getOrDefault(group, List.of()).stream()
-                .anyMatch(each -> each.isKeptIn(groupOf(group)));
-    }
-
-    private PgConfig groupOf(PgId id) {
-        return Objects.requireNonNull(old.placementGroups().get(id));
-    }
-
-    /** Nodes of the saved state that were not surveyed. */
-    public List<NodeId> absentNodes() {
-        return old.nodes().keySet().stream()
-                .filter(id -> surveys.stream().noneMatch(survey -> survey.node().id().equals(id)))
-                .toList();
+    private boolean hasAbsentDevices() {
+        Set<DeviceId> surveyed =
+                surveys.stream()
+                        .flatMap(each -> each.node().devices().stream())
+                        .collect(Collectors.toSet());
+        return old.nodes().values().stream()
+                .anyMatch(node -> !surveyed.containsAll(node.devices()));
     }
 
     /** Ids of pools that have replicas on the disks, and were created after the state was saved. */

@@ -7,9 +7,8 @@ import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.model.Limits;
-import io.ashlar.metadata.state.Recovery;
+import io.ashlar.metadata.recovery.Survey.Replica;
 import io.ashlar.metadata.state.Recovery.Position;
-import io.ashlar.metadata.state.Survey.Replica;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -35,6 +34,11 @@ record ReplicaChoice(List<Found> members, Position position, boolean isInSync) {
             return group.restarts().exceededBy(replica.epoch(), replica.committed()).isPresent();
         }
 
+        boolean isMemberOf(PgConfig group) {
+            return group.members().values().stream()
+                    .anyMatch(member -> member.device().equals(replica.device()));
+        }
+
         static Found empty(NodeId node, PgId group, DeviceId device) {
             return new Found(node, new Replica(group, device, 0, 0, 0, false, List.of()));
         }
@@ -43,23 +47,16 @@ record ReplicaChoice(List<Found> members, Position position, boolean isInSync) {
     /**
      * @param found all replicas of the group on the surveyed nodes
      * @param nodes the surveyed nodes; the first has a device
-     * @param former the recovery before this one, which may have left newer replicas out
+     * @param prefersKept which side continues if some replicas are kept; the two cannot be merged
      */
     static ReplicaChoice of(
-            PgConfig group, List<Found> found, List<NodeRecord> nodes, Recovery former) {
-        List<Found> kept = found.stream().filter(each -> each.isKeptIn(group)).toList();
-        if (!kept.isEmpty()) {
-            // Two histories cannot be merged. The operator has chosen one by surveying its nodes.
-            ReplicaChoice own = of(group, kept, nodes);
-            return new ReplicaChoice(own.members, own.position, false);
-        }
-        List<Found> related =
-                found.stream().filter(each -> !former.lacksWritesOf(each.replica)).toList();
-        if (related.size() == found.size()) {
+            PgConfig group, List<Found> found, List<NodeRecord> nodes, boolean prefersKept) {
+        if (found.stream().noneMatch(each -> each.isKeptIn(group))) {
             return of(group, found, nodes);
         }
-        // Two histories cannot be merged. The state's own is kept in all groups that have it.
-        ReplicaChoice own = of(group, related.isEmpty() ? found : related, nodes);
+        List<Found> side =
+                found.stream().filter(each -> each.isKeptIn(group) == prefersKept).toList();
+        ReplicaChoice own = of(group, side.isEmpty() ? found : side, nodes);
         return new ReplicaChoice(own.members, own.position, false);
     }
 
@@ -72,7 +69,7 @@ record ReplicaChoice(List<Found> members, Position position, boolean isInSync) {
                 newest(candidates.stream().filter(each -> !each.replica.isLearning()).toList());
         if (!newest.isEmpty()) {
             Position position = position(group, newest);
-            if (found.stream().noneMatch(each -> position.isBehind(each.replica))) {
+            if (found.stream().noneMatch(each -> each.replica.isAheadOf(position))) {
                 return new ReplicaChoice(newest, position, true);
             }
         }

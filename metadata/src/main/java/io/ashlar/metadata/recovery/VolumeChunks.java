@@ -3,7 +3,6 @@ package io.ashlar.metadata.recovery;
 import io.ashlar.common.PgId;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.NavigableSet;
 import java.util.TreeMap;

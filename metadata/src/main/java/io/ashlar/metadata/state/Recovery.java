@@ -6,14 +6,12 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * The last recovery from a lost majority (docs/protocol.md, "Generations").
@@ -28,7 +26,7 @@ import java.util.stream.Stream;
  * @param isOpen whether the disks may have data that the state does not describe; nothing is freed
  *     then, until an administrator finishes the recovery
  * @param held volumes that hosts do not see, with the reasons
- * @param former the recovery before it: a node may have been absent since before that one
+ * @param former the recovery before it, if format version 5 or an older one has recorded that
  */
 @RecordBuilder
 public record Recovery(
@@ -42,7 +40,7 @@ public record Recovery(
         SortedMap<VolumeId, Set<Hold>> held,
         Optional<Recovery> former)
         implements RecoveryBuilder.With {
-    /** How many recoveries are remembered. */
+    /** The longest chain of former recoveries. */
     public static final int HISTORY_MAX = 8;
 
     public static final Recovery NONE =
@@ -68,67 +66,7 @@ public record Recovery(
      * @param epoch the last one at which the kept replica is known to have been a member
      * @param sequence of its last entry
      */
-    public record Position(long epoch, long sequence) {
-        /** Whether a replica has writes beyond this that may have been acknowledged. */
-        public boolean isBehind(Survey.Replica replica) {
-            return replica.epoch() > epoch || replica.committed() > sequence;
-        }
-
-        public boolean isBehind(Position other) {
-            return other.epoch > epoch || other.sequence > sequence;
-        }
-    }
-
-    /** Whether a replica that comes back has writes which the recovered cluster lacks. */
-    public boolean lacksWritesOf(Survey.Replica replica) {
-        boolean isOfAbandoned =
-                history()
-                        .filter(recovery -> recovery.epoch <= replica.epoch())
-                        .max(Comparator.comparingLong(Recovery::epoch))
-                        .filter(Recovery::isAbandoned)
-                        .isPresent();
-        return !isOfAbandoned && history().anyMatch(recovery -> recovery.leftOut(replica));
-    }
-
-    private boolean leftOut(Survey.Replica replica) {
-        PgId group = replica.group();
-        while (!positions.containsKey(group) && group.index() > 0) {
-            group = group.parent(); // the recovery did not know of the split
-        }
-        Position position = positions.get(group);
-        if (position != null) {
-            return replica.epoch() < epoch && position.isBehind(replica);
-        }
-        int pool = replica.group().pool();
-        return pool >= unknownPoolsFrom && pool < unknownPoolsTo && replica.sequence() > 0;
-    }
-
-    /** This recovery and those before it, the newest first; empty if there was none. */
-    public Stream<Recovery> history() {
-        return Stream.iterate(this, each -> each.generation != 0, each -> each.former.orElse(NONE));
-    }
-
-    /**
-     * Whether a later recovery gave this generation up, unused. It stays in the history, without
-     * positions, so that its log entries are not taken for newer data.
-     */
-    public boolean isAbandoned() {
-        return generation != 0 && positions.isEmpty();
-    }
-
-    /** This history, followed by a generation that is given up. */
-    public Recovery thenAbandoning(Recovery unused) {
-        return new Recovery(
-                unused.generation,
-                unused.stateMillis,
-                unused.epoch,
-                0,
-                0,
-                Collections.emptySortedMap(),
-                false,
-                Collections.emptySortedMap(),
-                asFormer());
-    }
+    public record Position(long epoch, long sequence) {}
 
     public boolean holds(VolumeId volume) {
         return held.containsKey(volume);
@@ -167,17 +105,5 @@ public record Recovery(
 
     public Recovery finished() {
         return with().isOpen(false).held(Collections.emptySortedMap()).build();
-    }
-
-    /** What the next recovery remembers of this one and those before it. */
-    public Optional<Recovery> asFormer() {
-        return newest(HISTORY_MAX - 1);
-    }
-
-    private Optional<Recovery> newest(int count) {
-        return count == 0 || generation == 0
-                ? Optional.empty()
-                : Optional.of(
-                        finished().withFormer(former.flatMap(before -> before.newest(count - 1))));
     }
 }

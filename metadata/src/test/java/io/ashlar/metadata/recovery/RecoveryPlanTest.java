@@ -18,14 +18,13 @@ import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.mirrors.Mirror;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.recovery.Survey.Layer;
+import io.ashlar.metadata.recovery.Survey.Replica;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.StateExport;
-import io.ashlar.metadata.state.Survey;
-import io.ashlar.metadata.state.Survey.Layer;
-import io.ashlar.metadata.state.Survey.Replica;
 import io.ashlar.metadata.volumes.ImportBook;
 import io.ashlar.metadata.volumes.ImportRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -41,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A saved state never outranks what the disks show. Chunk 1 of the volume is in group 0. */
@@ -70,14 +70,7 @@ class RecoveryPlanTest {
     }
 
     private static Survey survey(int node, Replica... replicas) {
-        return new Survey(
-                Fixture.CLUSTER,
-                Fixture.node(node, 0, "host" + node, 2),
-                "",
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                List.of(replicas));
+        return new Survey(Fixture.node(node, 0, "host" + node, 2), "", List.of(replicas));
     }
 
     private RecoveryPlan plan(Survey... surveys) {
@@ -113,7 +106,7 @@ class RecoveryPlanTest {
         assertThat(state.recovery().isOpen()).isFalse();
         assertThat(state.recovery().held()).isEmpty();
         assertThat(members(plan)).isEqualTo(Fixture.nodes(1));
-        assertThat(plan.absentNodes()).containsExactlyElementsOf(Fixture.nodes(2, 3));
+
         assertThat(state.nextVolumeId()).isGreaterThan(old.nextVolumeId() + 1000);
         assertThat(state.nextPoolId()).isGreaterThan(old.nextPoolId() + 1000);
         assertThat(state.volumes().get(db).layer()).isGreaterThan(1000);
@@ -193,14 +186,18 @@ class RecoveryPlanTest {
         ControlState state = cluster.state().withGroup(cluster.group().withRestarts(restarts));
         Survey restored = survey(1, replica(1, GROUP, epoch + 1, 50));
 
-        RecoveryPlan with = plan(state, false, restored, survey(2, replica(2, GROUP, epoch, 20)));
+        var saved = new SavedState(new StateExport(state, 1000, 1), "a test", false);
+        List<Survey> both = List.of(restored, survey(2, replica(2, GROUP, epoch, 20)));
+        var with = new RecoveryPlan(saved, both, NOW, false, (node, _) -> node.value() == 2);
+        var against = new RecoveryPlan(saved, both, NOW, false, (node, _) -> node.value() == 1);
         RecoveryPlan without = plan(state, false, restored);
 
         assertThat(members(with)).isEqualTo(Fixture.nodes(2));
         assertThat(with.groupsWithLoss()).containsExactly(GROUP);
-        assertThat(with.keptGroups()).containsExactly(GROUP);
+        assertThat(members(against)).isEqualTo(Fixture.nodes(1));
+        assertThat(against.losses()).containsOnlyKeys(db);
         assertThat(with.keepingNodes()).containsExactlyElementsOf(Fixture.nodes(2));
-        assertThat(without.keptGroups()).isEmpty();
+        assertThat(without.keepingNodes()).isEmpty();
         assertThat(with.state().placementGroups().get(GROUP).restarts().points()).isEmpty();
         assertThat(without.state().placementGroups().get(GROUP).restarts().points())
                 .isEqualTo(restarts.points());
@@ -265,58 +262,32 @@ class RecoveryPlanTest {
     void aMemberWithoutItsDiskIsNotAnEmptyReplica() {
         Survey survey = survey(1);
         Survey otherDisks =
-                new Survey(
-                        survey.cluster(),
-                        survey.node().withDeviceBytes(Fixture.devices(9, 1)),
-                        "",
-                        survey.log(),
-                        survey.export(),
-                        false,
-                        List.of());
+                new Survey(survey.node().withDeviceBytes(Fixture.devices(9, 1)), "", List.of());
         assertThat(plan(otherDisks).groupsWithLoss()).hasSize(4);
     }
 
     @Test
-    void aReturningReplicaIsNewerOnlyIfItMayHaveAcknowledgedMore() {
+    void aReplicaThatWasGivenUpStaysOutOfTheNextRecovery() {
         RecoveryPlan plan = plan(survey(1, replica(1, GROUP, epoch, 10)));
         Recovery recovery = plan.state().recovery();
-        assertThat(recovery.lacksWritesOf(replica(2, GROUP, epoch, 11)))
+
+        assertThat(replica(2, GROUP, epoch, 11).isGivenUpBy(recovery))
                 .as("a write in flight")
                 .isFalse();
-        assertThat(recovery.lacksWritesOf(replica(2, GROUP, epoch, 12))).isTrue();
-        assertThat(recovery.lacksWritesOf(replica(2, GROUP, epoch + 1, 11))).isTrue();
-        assertThat(recovery.lacksWritesOf(replica(2, GROUP, recovery.epoch() + 1, 99)))
+        assertThat(replica(2, GROUP, epoch, 12).isGivenUpBy(recovery)).isTrue();
+        assertThat(replica(2, GROUP, epoch + 1, 11).isGivenUpBy(recovery)).isTrue();
+        assertThat(replica(2, GROUP, recovery.epoch() + 1, 99).isGivenUpBy(recovery))
                 .as("of this generation")
                 .isFalse();
-        assertThat(recovery.lacksWritesOf(replica(2, new PgId(2, 0), 1, 1)))
-                .as("of an unknown pool")
-                .isTrue();
-        assertThat(recovery.lacksWritesOf(replica(2, new PgId(plan.state().nextPoolId(), 0), 1, 1)))
-                .isFalse();
 
-        // A second recovery does not hide it, however far the log has grown since.
         RecoveryPlan second =
                 plan(
                         plan.state(),
                         false,
-                        survey(1, replica(1, GROUP, recovery.epoch(), 99)),
-                        survey(2, replica(2, GROUP, epoch + 1, 11)));
-        assertThat(second.groupsWithLoss()).containsExactly(GROUP);
+                        survey(1, replica(1, GROUP, epoch, 10)),
+                        survey(2, replica(2, GROUP, epoch + 1, 20)));
+        assertThat(members(second)).isEqualTo(Fixture.nodes(1));
         assertThat(second.state().recovery().generation()).isGreaterThan(recovery.generation());
-    }
-
-    @Test
-    void aNodeThatWasAbsentThroughSeveralRecoveriesIsStillKnownToBeNewer() {
-        ControlState state = plan(survey(1, replica(1, GROUP, epoch, 10))).state();
-        Replica absent = replica(2, GROUP, epoch + 1, 11);
-        for (int count = 2; count <= Recovery.HISTORY_MAX + 1; count++) {
-            assertThat(state.recovery().lacksWritesOf(absent))
-                    .as("before recovery %s", count)
-                    .isTrue();
-            Replica own = replica(1, GROUP, state.recovery().epoch() + 1, 100L * count);
-            state = plan(state, false, survey(1, own)).state();
-            assertThat(state.recovery().lacksWritesOf(own)).isFalse();
-        }
     }
 
     @Test
@@ -410,16 +381,17 @@ class RecoveryPlanTest {
     void theLogOfADeposedLeaderDoesNotOutrankALaterBackup() {
         ControlState committed = cluster.state();
         cluster.applied(cluster.volume("uncommitted", 1));
-        Survey node = survey(1);
-        Optional<StateExport> log = Optional.of(new StateExport(cluster.state(), 0, 4));
+        var log = new SavedState(new StateExport(cluster.state(), 0, 4), "log", false);
         for (long term : new long[] {4, 5}) {
-            Optional<StateExport> backup = Optional.of(new StateExport(committed, 0, term));
-            Survey both =
-                    new Survey(node.cluster(), node.node(), "", log, backup, false, List.of());
-            SavedState saved = Lineage.of(List.of(both), backup).orElseThrow().saved();
-            assertThat(saved.origin())
-                    .isEqualTo(term == 4 ? "the Raft log of node 1" : "a state export on node 1");
-            assertThat(saved.mayBeOld()).isFalse();
+            var export = new StateExport(committed, 0, term);
+            SavedState saved =
+                    SavedState.newest(
+                                    Stream.of(
+                                            new SavedState(export, "supplied", true),
+                                            new SavedState(export, "export", false)),
+                                    Stream.of(log))
+                            .orElseThrow();
+            assertThat(saved.origin()).isEqualTo(term == 4 ? "log" : "export");
         }
     }
 }

@@ -2,9 +2,7 @@ package io.ashlar.metadata.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
@@ -18,7 +16,6 @@ import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
-import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.wire.IdentityCodec.Identity;
 import io.ashlar.metadata.wire.SnapshotCodec.Snapshot;
@@ -31,7 +28,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -162,36 +158,13 @@ class GoldenFilesTest {
 
     /** A backup must stay readable, whatever version its snapshot has. */
     @Test
-    void backupsAndSurveysAreReadAsTheyWereWritten() throws IOException {
+    void backupsAreReadAsTheyWereWritten() throws IOException {
         ControlState state = SnapshotHistory.ofVersion(25).state();
         var backup = new StateExport(state, 1000, 7);
-        var replica =
-                new Survey.Replica(
-                        new PgId(1, 2),
-                        new DeviceId(new UUID(3, 4)),
-                        5,
-                        7,
-                        6,
-                        true,
-                        List.of(new Survey.Layer(new VolumeId(8), 9, 10)));
-        var survey =
-                new Survey(
-                        new UUID(1, 2),
-                        Fixture.node(3, 4, "rack", 2),
-                        "key",
-                        Optional.empty(),
-                        Optional.of(backup),
-                        true,
-                        List.of(replica));
         ByteBuf out = Unpooled.buffer();
-        StateExportCodec.write(out, survey);
-        assertThat(StateExportCodec.readSurvey(out)).isEqualTo(survey);
-        assertThat(StateExportCodec.readSurvey(file("survey-v1"))).isEqualTo(survey);
-
-        Survey afterSplit = survey.withReplicas(List.of(replica.as(replica.group(), 128)));
-        StateExportCodec.write(out, afterSplit);
-        assertThat(StateExportCodec.readSurvey(out)).isEqualTo(afterSplit);
-        assertThat(StateExportCodec.readSurvey(file("survey-v2"))).isEqualTo(afterSplit);
+        StateExportCodec.write(out, backup);
+        assertThat(StateExportCodec.readExport(out)).isEqualTo(backup);
+        assertThat(StateExportCodec.readExport(file("export-v1"))).isEqualTo(backup);
     }
 
     @Test

@@ -825,7 +825,15 @@ final class SnapshotHistory {
                 new Recovery(2000, 1000, 2001, 5, 1029, positions, true, held, Optional.empty());
         recovery =
                 new Recovery(
-                        3000, 2500, 3001, 1029, 2053, positions, true, held, recovery.asFormer());
+                        3000,
+                        2500,
+                        3001,
+                        1029,
+                        2053,
+                        positions,
+                        true,
+                        held,
+                        Optional.of(recovery.finished()));
         return new Snapshot(snapshot.state().withRecovery(recovery), snapshot.sessions());
     }
 

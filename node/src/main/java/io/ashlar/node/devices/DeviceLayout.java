@@ -12,6 +12,7 @@ import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.identity.NodeDirectory;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +46,7 @@ final class DeviceLayout {
     private static final String REPLACES = DataDirectory.REPLACES_PREFIX;
 
     /** The same, on a node that has lost the list of its devices. */
-    private static final String REPLACES_UNKNOWN = REPLACES + "unknown";
+    private static final String REPLACES_UNKNOWN = DataDirectory.NEW_DISK_MARKER;
 
     private static final String RESTART = ", then restart the node";
 
@@ -86,6 +88,7 @@ final class DeviceLayout {
     private final NodeConfiguration configuration;
     private final List<Path> paths;
     private final MountTable mounts;
+    private final boolean isFormerNode;
     private final Map<DeviceId, Path> lastSeen;
     private final Map<DeviceId, Path> found = new LinkedHashMap<>();
     private final Map<Path, DeviceException> unreadable = new HashMap<>();
@@ -95,7 +98,11 @@ final class DeviceLayout {
     private final List<DeviceId> missing = new ArrayList<>();
 
     private DeviceLayout(
-            NodeDirectory directory, NodeConfiguration configuration, MountTable mounts) {
+            NodeDirectory directory,
+            NodeConfiguration configuration,
+            MountTable mounts,
+            boolean isFormerNode) {
+        this.isFormerNode = isFormerNode;
         this.directory = directory;
         this.mounts = mounts;
         this.configuration = configuration;
@@ -106,13 +113,17 @@ final class DeviceLayout {
     /**
      * Returns an action for each device directory, in their order.
      *
+     * @param isFormerNode see {@link Admission}
      * @throws OperatorException if a new directory may be a bare mount point, or a disk is there
      *     twice
      * @throws DeviceException if an identity cannot be read, and no known device is missing
      */
     static SequencedMap<Path, Action> plan(
-            NodeDirectory directory, NodeConfiguration configuration, MountTable mounts) {
-        return new DeviceLayout(directory, configuration, mounts).plan();
+            NodeDirectory directory,
+            NodeConfiguration configuration,
+            MountTable mounts,
+            boolean isFormerNode) {
+        return new DeviceLayout(directory, configuration, mounts, isFormerNode).plan();
     }
 
     private SequencedMap<Path, Action> plan() {
@@ -203,7 +214,9 @@ final class DeviceLayout {
             return;
         }
         Path unknown = path.resolve(REPLACES_UNKNOWN);
-        if (lastSeen.isEmpty() && Files.exists(unknown)) {
+        if ((lastSeen.isEmpty() || path.equals(lastSeen.get(placeholder(path))))
+                && Files.exists(unknown)) {
+            missing.remove(placeholder(path));
             actions.put(path, new Action.FormatConfirmed(unknown, Optional.empty()));
         }
         for (DeviceId id : lastSeen.keySet()) {
@@ -220,6 +233,13 @@ final class DeviceLayout {
         lastSeenIn(path).filter(missing::contains).ifPresent(id -> standFor(path, id));
     }
 
+    /** Stands for the device that a directory may have had, on a node that has lost its list. */
+    private DeviceId placeholder(Path path) {
+        return new DeviceId(
+                UUID.nameUUIDFromBytes(
+                        (configuration.node() + " " + path).getBytes(StandardCharsets.UTF_8)));
+    }
+
     private void planRest(Path path) {
         if (!missing.isEmpty()) {
             standFor(path, missing.getFirst());
@@ -228,6 +248,11 @@ final class DeviceLayout {
         DeviceException problem = unreadable.get(path);
         if (problem != null) {
             throw problem;
+        }
+        if (isFormerNode && lastSeen.isEmpty()) {
+            actions.put(
+                    path, new Action.Absent(placeholder(path), whyAbsent(path, placeholder(path))));
+            return;
         }
         Optional<DeviceId> moved = lastSeenIn(path);
         if (moved.isPresent()) {

@@ -12,11 +12,15 @@ import io.ashlar.common.RandomSource;
 import io.ashlar.common.Reason;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.common.files.FileTree;
 import io.ashlar.common.files.MountTable;
 import io.ashlar.common.preflight.Finding;
 import io.ashlar.common.preflight.NodeRules;
+import io.ashlar.common.time.BootTimeClock;
 import io.ashlar.common.time.Clock;
 import io.ashlar.control.core.LocalDevice;
+import io.ashlar.metadata.recovery.Inventory;
+import io.ashlar.metadata.recovery.Stamp;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.devices.DeviceLayout.Action;
 import io.ashlar.node.exit.OperatorException;
@@ -26,7 +30,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +58,7 @@ public final class DeviceSet implements AutoCloseable {
         volatile @Nullable ChunkDevice device; // also read without the lock
         @Nullable String failure;
         boolean isAbsent;
+        boolean isForeign;
         boolean isBusy;
 
         Slot(Path path) {
@@ -69,6 +73,7 @@ public final class DeviceSet implements AutoCloseable {
 
     private final NodeConfiguration configuration;
     private final NodeDirectory directory;
+    private final Admission admission;
     private final MountTable mounts;
     private final int indexFiles;
     private final Clock clock;
@@ -81,11 +86,13 @@ public final class DeviceSet implements AutoCloseable {
     private DeviceSet(
             NodeConfiguration configuration,
             NodeDirectory directory,
+            Admission admission,
             MountTable mounts,
             int indexFiles,
             Clock clock,
             RandomSource random) {
         this.configuration = configuration;
+        this.admission = admission;
         this.mounts = mounts;
         this.directory = directory;
         this.indexFiles = indexFiles;
@@ -102,21 +109,25 @@ public final class DeviceSet implements AutoCloseable {
     public static DeviceSet open(
             NodeConfiguration configuration,
             NodeDirectory directory,
+            Admission admission,
             int indexFiles,
             Clock clock,
             RandomSource random) {
-        return open(configuration, directory, MountTable.SYSTEM, indexFiles, clock, random);
+        return open(
+                configuration, directory, admission, MountTable.SYSTEM, indexFiles, clock, random);
     }
 
     static DeviceSet open(
             NodeConfiguration configuration,
             NodeDirectory directory,
+            Admission admission,
             MountTable mounts,
             int indexFiles,
             Clock clock,
             RandomSource random) {
         DeviceSet devices =
-                new DeviceSet(configuration, directory, mounts, indexFiles, clock, random);
+                new DeviceSet(
+                        configuration, directory, admission, mounts, indexFiles, clock, random);
         boolean complete = false;
         try {
             devices.openAll();
@@ -133,21 +144,55 @@ public final class DeviceSet implements AutoCloseable {
     }
 
     /**
-     * The devices that {@link #open} would try to open. Writes nothing.
+     * A device that is in a directory, or should be.
+     *
+     * @param description the directory, or why the device is not usable
+     */
+    public record Found(
+            DeviceId id, Path directory, Inventory.Condition condition, String description) {}
+
+    /**
+     * The devices that {@link #open} would find. Writes nothing.
      *
      * @throws OperatorException if the disks would refuse the start
      */
-    public static Set<DeviceId> identify(NodeConfiguration configuration, NodeDirectory directory) {
-        Set<DeviceId> devices = new HashSet<>();
+    public static List<Found> examine(NodeConfiguration configuration, NodeDirectory directory) {
+        List<Found> devices = new ArrayList<>();
         try {
-            for (Action action :
-                    DeviceLayout.plan(directory, configuration, MountTable.SYSTEM).values()) {
-                switch (action) {
-                    case Action.Open(DeviceId id) -> devices.add(id);
-                    case Action.OpenWithMovedIndex(DeviceId id, _) -> devices.add(id);
-                    default -> {}
-                }
-            }
+            DeviceLayout.plan(directory, configuration, MountTable.SYSTEM, true)
+                    .forEach((path, action) -> {
+                        switch (action) {
+                            case Action.Open(DeviceId id) -> {
+                                RocksChunkDevice.checkOwner(
+                                        configuration.device(path, new BootTimeClock()));
+                                devices.add(
+                                        new Found(
+                                                id,
+                                                path,
+                                                Inventory.Condition.USABLE,
+                                                path.toString()));
+                            }
+                            case Action.OpenWithMovedIndex(DeviceId id, _) ->
+                                    devices.add(
+                                            new Found(
+                                                    id,
+                                                    path,
+                                                    Inventory.Condition.USABLE,
+                                                    path.toString()));
+                            case Action.LeaveOut(DeviceId id, String reason) ->
+                                    devices.add(
+                                            new Found(
+                                                    id,
+                                                    path,
+                                                    Inventory.Condition.FAILED,
+                                                    "it has failed: " + reason));
+                            case Action.Absent(DeviceId id, String reason) ->
+                                    devices.add(
+                                            new Found(
+                                                    id, path, Inventory.Condition.ABSENT, reason));
+                            case Action.Format _, Action.FormatConfirmed _ -> {}
+                        }
+                    });
             return devices;
         } catch (DeviceException e) {
             directory.withdrawNewClaim();
@@ -156,7 +201,10 @@ public final class DeviceSet implements AutoCloseable {
     }
 
     private void openAll() {
-        Map<Path, Action> plan = DeviceLayout.plan(directory, configuration, mounts);
+        Map<Path, Action> plan =
+                DeviceLayout.plan(directory, configuration, mounts, admission.isFormerNode());
+        boolean mayFormat = admission.generation().isPresent();
+        plan.values().removeIf(action -> action.formats() && !mayFormat);
         plan.keySet().forEach(path -> slots.add(new Slot(path)));
         // New directories last: opening a device may still refuse the start.
         Map<DeviceId, Path> present = new LinkedHashMap<>();
@@ -169,7 +217,8 @@ public final class DeviceSet implements AutoCloseable {
             }
         }
         for (Path path : configuration.deviceDirectories()) {
-            if (!plan.containsKey(path)) { // created along with a new disk's first device
+            if (mayFormat
+                    && !plan.containsKey(path)) { // created along with a new disk's first device
                 Slot slot = new Slot(path);
                 slots.add(slot);
                 present.put(open(slot, format(path)), path);
@@ -191,6 +240,11 @@ public final class DeviceSet implements AutoCloseable {
 
     private DeviceId apply(Action action, Slot slot) {
         return switch (action) {
+            case Action.Open(DeviceId id) when admission.foreign().containsKey(id) ->
+                    leaveClosed(slot, id);
+            case Action.OpenWithMovedIndex(DeviceId id, _)
+                    when admission.foreign().containsKey(id) ->
+                    leaveClosed(slot, id);
             case Action.Open(DeviceId id) -> open(slot, id);
             case Action.LeaveOut(DeviceId id, String reason) -> leaveOut(slot, id, reason);
             case Action.OpenWithMovedIndex(DeviceId id, Path index) -> open(slot, id, index);
@@ -249,6 +303,14 @@ public final class DeviceSet implements AutoCloseable {
         slot.failure = reason;
         slot.isAbsent = true;
         LOG.error("starting without device {}: {}", id, reason);
+        return id;
+    }
+
+    private DeviceId leaveClosed(Slot slot, DeviceId id) {
+        slot.id = id;
+        slot.failure = admission.foreign().get(id);
+        slot.isForeign = true;
+        LOG.warn("device {} in {} is foreign, and is not opened: {}", id, slot.path, slot.failure);
         return id;
     }
 
@@ -344,6 +406,7 @@ public final class DeviceSet implements AutoCloseable {
             DiskParts.create(path, configuration.limits().deviceBytes());
         }
         DeviceId device = RocksChunkDevice.format(config, random);
+        new StampFile(path).write(Stamp.of(admission.generation().orElseThrow()));
         LOG.info("formatted {} as device {}", path, device);
         return device;
     }
@@ -390,11 +453,6 @@ public final class DeviceSet implements AutoCloseable {
         return slots.stream().flatMap(slot -> slot.working().stream()).toList();
     }
 
-    /** The directories of the devices that have not failed, but were missing at the start. */
-    public synchronized List<Path> absent() {
-        return slots.stream().filter(slot -> slot.isAbsent).map(slot -> slot.path).toList();
-    }
-
     /** Bytes of writes that are queued for the disks. Does not block. */
     public long pendingBytes() {
         long bytes = 0;
@@ -425,7 +483,8 @@ public final class DeviceSet implements AutoCloseable {
                                 slot.path,
                                 slot.working(),
                                 Optional.ofNullable(slot.failure),
-                                configuration.indexDiskOf(slot.path)));
+                                configuration.indexDiskOf(slot.path),
+                                slot.isForeign));
             }
         }
         return all;
@@ -434,9 +493,9 @@ public final class DeviceSet implements AutoCloseable {
     /**
      * Replaces a failed device with an empty one. The directory's contents are moved aside; a new
      * disk may have been mounted there. Payloads whose index is lost are deleted, since the rebuild
-     * needs their space.
+     * needs their space, and so is all of a foreign device.
      *
-     * @param mayBeLastCopy whether to keep those too
+     * @param mayBeLastCopy whether to keep payloads without an index
      * @throws DeviceException if there is no such device, it works, or the directory cannot be used
      */
     public ChunkDevice replace(DeviceId id, boolean mayBeLastCopy) {
@@ -456,12 +515,16 @@ public final class DeviceSet implements AutoCloseable {
                 old.close();
             }
             checkIsNewDisk(slot.path, id, isAbsent);
+            if (slot.isForeign) {
+                wipe(slot.path, id);
+            }
             ChunkDevice device = replace(slot.path, id, mayBeLastCopy);
             synchronized (this) {
                 slot.device = device;
                 slot.id = device.id();
                 slot.failure = null;
                 slot.isAbsent = false;
+                slot.isForeign = false;
             }
             LOG.info("device {} in {} takes the place of {}", device.id(), slot.path, id);
             return device;
@@ -576,6 +639,26 @@ public final class DeviceSet implements AutoCloseable {
                     aside.get());
         }
         return formatAndOpen(path);
+    }
+
+    /** Another disk may have been mounted there, which is only set aside. */
+    private void wipe(Path path, DeviceId id) {
+        if (!RocksChunkDevice.identify(path).equals(Optional.of(id))) {
+            return;
+        }
+        Optional<Path> index = IndexLink.target(path).filter(Files::isDirectory);
+        directory.noteFailure(id, "it was wiped");
+        try {
+            FileTree.delete(RocksChunkDevice.setAside(path, id).orElseThrow());
+            if (index.isPresent()) {
+                FileTree.delete(index.get());
+            }
+        } catch (IOException e) {
+            throw new DeviceException(
+                    "device %s cannot be wiped (%s); check its disk".formatted(id, Reason.of(e)),
+                    e);
+        }
+        LOG.info("wiped the foreign device {}", id);
     }
 
     private ChunkDevice formatAndOpen(Path path) {

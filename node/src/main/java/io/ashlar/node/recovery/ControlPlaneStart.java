@@ -2,28 +2,22 @@ package io.ashlar.node.recovery;
 
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceException;
-import io.ashlar.common.DeviceId;
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.Reason;
-import io.ashlar.common.files.DurableFile;
-import io.ashlar.common.time.Clock;
 import io.ashlar.metadata.ControlPlaneRepair;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.MetadataConfig;
-import io.ashlar.metadata.access.AuditEntry;
-import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.Voter;
-import io.ashlar.metadata.recovery.Lineage;
+import io.ashlar.metadata.recovery.Branch;
+import io.ashlar.metadata.recovery.Inventory;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
 import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.devices.Admission;
 import io.ashlar.node.exit.OperatorException;
+import io.ashlar.node.identity.NodeDirectory;
 import io.ashlar.replication.service.StoredReplicas;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,311 +28,285 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides in which generation, and with which log, a node's control plane starts; and carries out a
- * rejoin (docs/protocol.md, "Rejoin").
+ * Decides in which generation, with which log and with which devices a node starts; and carries out
+ * a rejoin (docs/protocol.md, "Rejoin").
  */
 public final class ControlPlaneStart {
     /** In the rejoin marker: the node has found its Raft log to be an earlier image. */
     private static final String WENT_BACK = "went-back";
 
+    /** In the rejoin marker: the operator gives up the node's kept replicas. */
+    private static final String DISCARD = "discard-newer-data";
+
     private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneStart.class);
-    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(20);
     private static final int QUERY_ATTEMPTS = 4;
+    private static final int WITHDRAW_ATTEMPTS = 20;
     private static final Duration RETRY = Duration.ofMillis(500);
 
-    private final MetadataFiles files;
-    private final Devices devices;
-    private final DiskExports exports;
-    private final ControlPlaneRepair repair;
+    final MetadataFiles files;
+    final LocalDisks disks;
+    final ControlPlaneRepair repair;
+
     private final GenerationGuard guard;
-    private final HistoryCheck history;
-    private final NewerData newerData;
     private final Set<Voter> peers = new LinkedHashSet<>();
 
-    /** The newest export on this node's data disks, or the initial state. */
+    /** The newest export on this node's data disks, or a state that has only the cluster's id. */
     private final ControlState known;
 
-    private final long exportGeneration;
-    private final boolean hasExport;
     private MetadataConfig config;
-    private long generation;
-
-    /** Deleted once the replicas have given up the history that these exports belong to. */
-    private List<ExportDirectory> discardedExports = List.of();
+    private Target target = new Target(0, Optional.empty(), Optional.empty());
 
     /**
-     * A node's devices. An ordinary restart needs only their ids, so they may be opened on demand.
+     * @param cluster its state, if this node has no log of it
+     * @param leader present if the node must rejoin
+     */
+    private record Target(
+            long generation, Optional<ControlState> cluster, Optional<Voter> leader) {}
+
+    /**
+     * Reads the node's disks, and changes nothing.
      *
-     * @param ids of the working devices
-     * @param working no group uses them yet
-     * @param absent the directories of devices that have not failed, but cannot be opened
+     * @throws OperatorException if a disk is not this node's
      */
-    public record Devices(
-            Set<DeviceId> ids, Supplier<List<ChunkDevice>> working, Supplier<List<Path>> absent) {
-        public static Devices of(List<ChunkDevice> working, List<Path> absent) {
-            return new Devices(
-                    working.stream().map(ChunkDevice::id).collect(Collectors.toSet()),
-                    () -> working,
-                    () -> absent);
-        }
-    }
-
-    /**
-     * @throws OperatorException if the node must not start
-     */
-    public static ControlPlaneStart prepare(
-            Clock clock, NodeConfiguration node, MetadataConfig config, Devices devices) {
-        ControlPlaneStart start = new ControlPlaneStart(node, config, devices);
-        try {
-            if (!Files.exists(start.files.rejoinMarker())) {
-                start.resume();
-            }
-            if (Files.exists(start.files.rejoinMarker())) {
-                start.rejoin(clock);
-            } else {
-                start.adoptLateDevices();
-            }
-        } catch (IOException e) {
-            throw start.files.failure(e);
-        } catch (EngineException | DeviceException e) {
-            throw OperatorException.start(e);
-        }
-        return start;
-    }
-
-    private ControlPlaneStart(NodeConfiguration node, MetadataConfig config, Devices devices) {
+    public ControlPlaneStart(
+            NodeConfiguration node, NodeDirectory directory, MetadataConfig config) {
         this.config = config;
-        this.devices = devices;
-        this.files = new MetadataFiles(node.metadataDirectory());
-        this.exports = DiskExports.read(node, devices.ids());
-        this.known = exports.newest();
-        this.exportGeneration = known.recovery().generation();
-        this.hasExport = known.isFounded();
-        this.repair = new ControlPlaneRepair(config, known.access().revokedKeys());
+        files = new MetadataFiles(node.metadataDirectory());
+        disks = LocalDisks.read(node, directory, new ControlPlaneRepair(config, List.of()));
+        known =
+                disks.newestExport()
+                        .map(StateExport::state)
+                        .orElse(ControlState.initial().withClusterId(node.cluster()));
+        repair = new ControlPlaneRepair(config, known.access().revokedKeys());
+        files.superseded().flatMap(MetadataFiles.Successor::founder).ifPresent(peers::add);
         peers.addAll(config.voters());
         known.nodes()
                 .values()
                 .forEach(each -> peers.add(new Voter(each.id(), each.addresses().raft())));
         peers.removeIf(peer -> peer.node().equals(config.node()));
-        this.guard = new GenerationGuard(files, repair, peers);
-        this.history = new HistoryCheck(config.node(), repair, exports);
-        this.newerData = new NewerData(node);
+        guard = new GenerationGuard(files, repair, peers);
     }
 
-    /** Writes the rejoin marker if the Raft log has gone back in time. */
-    private void resume() throws IOException {
-        guard.checkMarker();
-        OptionalLong stored = repair.storedGeneration();
-        if (stored.isEmpty() && hasExport && config.bootstrap() && isVoter()) {
-            // A new cluster would assign the ids of the chunks on these disks again.
-            throw OperatorException.start(
-                    "this node has no Raft log, but its data disks belong to an existing cluster; remove 'bootstrap', and run"
-                            + " 'ashlar node rejoin', or 'ashlar recovery start' if a majority of the voters is lost");
-        }
-        NavigableMap<Long, List<Voter>> answers = askPeers();
-        boolean isNewNode =
-                stored.isEmpty()
-                        && !isVoter()
-                        && devices.working().get().stream()
-                                .allMatch(device -> device.groups().isEmpty());
-        if (isNewNode && !answers.isEmpty()) {
-            generation = answers.lastKey();
-            return;
-        }
-        generation = stored.orElse(exportGeneration);
-        guard.check(generation, answers);
-        List<Voter> running = answers.getOrDefault(generation, List.of());
-        history.checkPeers(generation, running);
-        if (stored.isPresent() && history.hasGoneBack(generation, running)) {
-            repair.refuseDuplicate(generation, running);
-            DurableFile.write(
-                    files.rejoinMarker(),
-                    WENT_BACK.getBytes(StandardCharsets.US_ASCII),
-                    DurableFile.PRIVATE);
-        }
-    }
-
-    /** Does for a device that was missing at the recovery or the rejoin what those would have. */
-    private void adoptLateDevices() {
-        Optional<ControlState> exported =
-                Optional.of(known).filter(_ -> exportGeneration == generation);
-        if (generation == 0
-                || devices.ids().isEmpty()
-                || exported.filter(state -> lateDevices(state).isEmpty()).isPresent()) {
-            return;
-        }
-        Optional<ControlState> stored = storedState();
-        stored.or(() -> exported)
-                .ifPresent(state -> {
-                    checkLateDevices(lateDevices(state), state);
-                    for (ChunkDevice device : lateDevices(state)) {
-                        if (stored.isPresent()) {
-                            new StoredReplicas(device).adopt(state);
-                        } else if (!device.groups().isEmpty()) {
-                            // If the export lacks a split, adopting it would drop the split
-                            // replicas.
-                            throw OperatorException.start(
-                                    "device %s was missing after the recovery, and this node has no Raft log; run 'ashlar node rejoin'"
-                                            .formatted(device.id()));
-                        }
-                    }
-                });
-    }
-
-    private void checkLateDevices(List<ChunkDevice> late, ControlState state) {
-        for (ChunkDevice device : late) {
-            List<AuditEntry> changes =
-                    exports.directoryOf(device.id())
-                            .flatMap(directory -> directory.newest(state.clusterId()))
-                            .map(export -> Lineage.missingChanges(export.state(), state))
-                            .orElse(List.of());
-            newerData.checkLateDevice(device, changes, state);
-        }
-    }
-
-    /** Those that this node has not registered, and that have no export of this generation. */
-    private List<ChunkDevice> lateDevices(ControlState state) {
-        NodeRecord self = state.nodes().get(config.node());
-        return devicesWithoutExport(id -> self == null || !self.devices().contains(id));
-    }
-
-    private List<ChunkDevice> devicesWithoutExport(Predicate<DeviceId> isSelected) {
-        Predicate<DeviceId> matches = isSelected.and(id -> !exports.hasExport(id, generation));
-        return devices.ids().stream().noneMatch(matches)
-                ? List.of()
-                : devices.working().get().stream()
-                        .filter(device -> matches.test(device.id()))
-                        .toList();
-    }
-
-    private Optional<ControlState> storedState() {
+    /**
+     * Asks the other nodes whether this one can start.
+     *
+     * @return whether it starts with its present Raft log
+     * @throws NotReady if it cannot
+     */
+    public boolean decide() {
         try {
-            return repair.readLog().map(StateExport::state);
-        } catch (IOException e) {
-            throw OperatorException.start(
-                    "the Raft log in %s cannot be read: %s; run 'ashlar node rejoin'"
-                            .formatted(files.raft(), Reason.of(e)),
-                    e);
+            target = findTarget();
+            return target.leader.isEmpty();
+        } catch (EngineException e) {
+            throw OperatorException.start(e);
         }
+    }
+
+    private Target findTarget() {
+        OptionalLong stored = repair.storedGeneration();
+        NavigableMap<Long, List<Voter>> answers = askPeers(stored.isPresent());
+        boolean isSuperseded =
+                stored.isPresent() && guard.isSuperseded(stored.getAsLong(), answers);
+        if (!isSuperseded && !files.mustRejoin()) {
+            if (stored.isEmpty()) {
+                return withoutLog(answers);
+            }
+            long own = stored.getAsLong();
+            List<Voter> running = answers.getOrDefault(own, List.of());
+            var history =
+                    new HistoryCheck(
+                            config.node(), repair, new Branch(own, repair.storedTimeline()), disks);
+            history.checkPeers(running);
+            if (!history.hasGoneBack(running)) {
+                return new Target(own, Optional.empty(), Optional.empty());
+            }
+            repair.refuseDuplicate(own, running);
+            files.write(files.rejoinMarker(), WENT_BACK);
+        }
+        long awaited = files.superseded().map(MetadataFiles.Successor::generation).orElse(0L);
+        Map.Entry<Long, List<Voter>> newest = answers.lastEntry();
+        Optional<Voter> leader =
+                newest == null || newest.getKey() < Math.max(awaited, stored.orElse(0))
+                        ? Optional.empty()
+                        : repair.leader(newest.getKey(), newest.getValue());
+        return new Target(
+                answers.isEmpty() ? 0 : answers.lastKey(),
+                Optional.empty(),
+                Optional.of(leader.orElseThrow(this::noLeader)));
+    }
+
+    private NotReady noLeader() {
+        if (files.superseded().isPresent()) {
+            return new NotReady(
+                    "the cluster is being recovered, or was recovered, and this node finds no leader of it;"
+                            + " start the recovered nodes, or repeat 'ashlar recovery start'");
+        }
+        return new NotReady(
+                "this node must rejoin"
+                        + (files.read(files.rejoinMarker()).contains(WENT_BACK)
+                                ? ", because its Raft log was restored from an earlier image,"
+                                : "")
+                        + " and finds no leader; start a majority of the voters, or run 'ashlar recovery start' if they are lost");
+    }
+
+    /** A new cluster would assign the ids of the chunks on a former node's disks again. */
+    private Target withoutLog(NavigableMap<Long, List<Voter>> answers) {
+        if (isVoter() && (!config.bootstrap() || known.isFounded())) {
+            throw new NotReady(
+                    "this node is a voter, and has no Raft log in %s; mount that disk, or stop the node and run 'ashlar node rejoin'.%s"
+                            .formatted(
+                                    files.directory(),
+                                    known.isFounded()
+                                            ? " If a majority of the voters is lost, run 'ashlar recovery start'"
+                                            : " If the cluster is new, start it with bootstrap"));
+        }
+        Map.Entry<Long, List<Voter>> newest = answers.lastEntry();
+        for (Voter peer : newest == null ? List.<Voter>of() : newest.getValue()) {
+            try {
+                long generation = answers.lastKey();
+                return new Target(
+                        generation,
+                        Optional.of(repair.stateOf(generation, peer)),
+                        Optional.empty());
+            } catch (IOException e) {
+                LOG.debug("cannot read the state of {}: {}", peer, e.toString());
+            }
+        }
+        if (isVoter()) {
+            return new Target(0, Optional.empty(), Optional.empty());
+        }
+        throw new NotReady(
+                "this node has no Raft log yet, and no node answers it at %s; start the voters, or check their logs for a refusal"
+                        .formatted(peers.stream().map(Voter::raftAddress).toList()));
     }
 
     /** On a busy machine, loading the Raft client can take longer than a query may. */
-    private NavigableMap<Long, List<Voter>> askPeers() {
+    private NavigableMap<Long, List<Voter>> askPeers(boolean hasLog) {
         NavigableMap<Long, List<Voter>> answers = repair.generationsOf(peers);
         for (int attempt = 1;
-                attempt < QUERY_ATTEMPTS && answers.isEmpty() && history.hasHistory();
+                attempt < QUERY_ATTEMPTS && answers.isEmpty() && (hasLog || !isVoter());
                 attempt++) {
             answers = repair.generationsOf(peers);
         }
         return answers;
     }
 
-    private void rejoin(Clock clock) throws IOException {
-        String marker = Files.readString(files.rejoinMarker(), StandardCharsets.ISO_8859_1);
-        boolean mayDiscard = marker.contains(NewerData.DISCARD);
-        long deadline = clock.nanos() + LEADER_TIMEOUT.toNanos();
-        while (true) {
+    /**
+     * Decides, and rejoins if necessary.
+     *
+     * @return the devices with which the node starts
+     * @throws NotReady if it cannot start now
+     */
+    public Admission prepare() {
+        decide();
+        target.leader.ifPresent(this::withdraw);
+        var branch =
+                new Branch(
+                        target.generation,
+                        target.cluster
+                                .map(ControlState::timeline)
+                                .orElseGet(repair::storedTimeline));
+        for (Inventory.Device device : disks.usable()) {
+            if (!branch.includes(device) && device.stamp().generation() == branch.generation()) {
+                files.noteDivergence(device);
+            }
+        }
+        boolean isFormerNode =
+                repair.storedGeneration().isPresent()
+                        || files.mustRejoin()
+                        || known.isFounded()
+                        || target.cluster
+                                .filter(state -> state.nodes().containsKey(config.node()))
+                                .isPresent();
+        if (target.leader.isPresent()) {
+            files.setRaftAside();
+            LOG.info(
+                    "{} rejoins with an empty Raft log, and without a vote until it has caught up",
+                    config.node());
+        }
+        return new Admission(
+                OptionalLong.of(target.generation),
+                disks.foreign(device ->
+                        branch.includes(device) && !files.hasDiverged(device, branch.generation())),
+                isFormerNode);
+    }
+
+    /** Nodes that rejoin at the same time conflict, so this retries. */
+    private void withdraw(Voter leader) {
+        for (int attempt = 1; ; attempt++) {
             try {
-                config = config.joining(withdraw(mayDiscard));
-                break;
+                config = config.joining(repair.withdraw(target.generation, leader));
+                // A leader that has changed its configuration has applied its whole log.
+                target =
+                        new Target(
+                                target.generation,
+                                Optional.of(repair.stateOf(target.generation, leader)),
+                                target.leader);
+                return;
             } catch (IOException e) {
-                if (clock.nanos() - deadline > 0) {
-                    throw OperatorException.start(
-                            "this node cannot rejoin: "
+                if (attempt == WITHDRAW_ATTEMPTS) {
+                    throw new NotReady(
+                            "this node cannot rejoin yet ("
                                     + e.getMessage()
-                                    + "; start a majority of the voters. If they are lost, see 'ashlar recovery start --help'."
-                                    + (marker.contains(WENT_BACK)
-                                            ? " Its Raft log was restored from an earlier image, so it must not vote before it has caught up"
-                                            : " To start without rejoining, delete "
-                                                    + files.rejoinMarker()),
-                            e);
+                                    + "); start a majority of the voters");
                 }
                 LockSupport.parkNanos(RETRY.toNanos());
+            } catch (EngineException e) {
+                throw OperatorException.start(e);
             }
         }
-        files.setRaftAside();
-        discardedExports.forEach(ControlPlaneStart::deleteExports);
-        files.delete(files.supersededMarker());
-        LOG.info(
-                "{} rejoins with an empty Raft log, and without a vote until it has caught up",
-                config.node());
     }
 
-    private static void deleteExports(ExportDirectory directory) {
+    /** Prepares the devices that {@link #prepare} has admitted. No group may use them yet. */
+    public void enter(List<ChunkDevice> working) {
+        boolean discards = files.read(files.rejoinMarker()).contains(DISCARD);
         try {
-            directory.deleteExports();
-        } catch (IOException e) {
-            LOG.warn("a state export of the discarded history remains: {}", e.toString());
+            for (Inventory.Device device : disks.usable()) {
+                for (ChunkDevice opened : working) {
+                    if (opened.id().equals(device.id())) {
+                        var replicas = new StoredReplicas(opened);
+                        device.stamp()
+                                .enter(
+                                        target.generation,
+                                        disks.stampOf(device)::write,
+                                        () -> replicas.adopt(clusterState()));
+                        if (discards) {
+                            replicas.discardNewer(clusterState());
+                        }
+                    }
+                }
+            }
+        } catch (DeviceException e) {
+            throw OperatorException.start(e);
         }
     }
 
-    /** Returns the other voters. */
-    private List<Voter> withdraw(boolean mayDiscard) throws IOException {
-        Map.Entry<Long, List<Voter>> newest = repair.generationsOf(peers).lastEntry();
-        if (newest == null) {
-            throw new IOException(
-                    "no node answers at " + peers.stream().map(Voter::raftAddress).toList());
-        }
-        generation = newest.getKey();
-        long ownGeneration = Math.max(exportGeneration, repair.storedGeneration().orElse(0));
-        if (generation < ownGeneration && !mayDiscard) {
-            throw OperatorException.start(
-                    "this node took part in a later recovery than the nodes that answer; start the recovered nodes, or delete "
-                            + files.rejoinMarker()
-                            + " and rejoin the others instead");
-        }
-        Voter leader =
-                repair.leader(generation, newest.getValue())
-                        .orElseThrow(() -> new IOException("the cluster has no leader"));
-        if (!mayDiscard && (generation > 0 || history.hasHistory())) {
-            ControlState state = repair.stateOf(generation, leader);
-            if (generation > 0) {
-                refuseNewerData(state);
+    private ControlState clusterState() {
+        if (target.cluster.isEmpty()) {
+            try {
+                target =
+                        new Target(
+                                target.generation,
+                                repair.readLog().map(StateExport::state),
+                                target.leader);
+            } catch (IOException e) {
+                LOG.warn("the Raft log cannot be read: {}", e.toString());
             }
-            history.check(generation, leader, state);
-            if (generation > ownGeneration) {
-                NewerData.checkNoneIsAbsent(devices.absent().get());
-            }
-        } else if (history.hasHistory()) {
-            history.checkMayDiscard(repair.stateOf(generation, leader), devices.ids());
         }
-        List<Voter> voters = repair.withdraw(generation, leader);
-        if (generation > 0 || mayDiscard) {
-            // Asked again: a leader that has changed its configuration has applied its whole log.
-            adopt(repair.stateOf(generation, leader), mayDiscard);
-        }
-        return voters;
+        return target.cluster.orElseThrow(() ->
+                new EngineException.LostLog(
+                        "the Raft log in "
+                                + files.raft()
+                                + " has no state for the recovered devices; stop the node, and run 'ashlar node rejoin'"));
     }
 
-    private void adopt(ControlState state, boolean mayDiscard) {
-        for (ChunkDevice device : devices.working().get()) {
-            StoredReplicas replicas = new StoredReplicas(device);
-            if (mayDiscard) {
-                replicas.discardNewer(state, history.divergesFrom(state));
-            }
-            replicas.adopt(state);
-        }
-        if (mayDiscard) {
-            discardedExports = history.exportsOfOtherHistory(state);
-        }
-    }
-
-    /** Refuses a rejoin whose catch-up would overwrite newer data. */
-    private void refuseNewerData(ControlState recovered) {
-        List<AuditEntry> changes =
-                exportGeneration == generation
-                        ? List.of()
-                        : Lineage.missingChanges(known, recovered);
-        newerData.checkRejoin(devices.working().get(), changes, recovered);
-        // A recovery registers every surveyed device, but reads only one export of each node.
-        checkLateDevices(devicesWithoutExport(_ -> true), recovered);
+    /** What the node knows of its cluster before it has a leader. */
+    public ControlState known() {
+        return known;
     }
 
     public MetadataConfig config() {
@@ -346,7 +314,7 @@ public final class ControlPlaneStart {
     }
 
     public long generation() {
-        return generation;
+        return target.generation;
     }
 
     /** Whether the configuration makes it a voter; otherwise it joins as a listener. */
@@ -360,7 +328,7 @@ public final class ControlPlaneStart {
 
     /** Ends a rejoin once this process has registered; until then a restart repeats it. */
     public Runnable endRejoinWhenRegistered(MetadataClient metadata, ProcessId self) {
-        AtomicBoolean isRejoining = new AtomicBoolean(Files.exists(files.rejoinMarker()));
+        AtomicBoolean isRejoining = new AtomicBoolean(target.leader.isPresent());
         return metadata.watch(
                 Runnable::run,
                 state -> {
@@ -372,10 +340,31 @@ public final class ControlPlaneStart {
 
     private void endRejoin() {
         try {
-            files.delete(files.rejoinMarker());
+            files.deleteMarkers();
             LOG.info("{} has rejoined", config.node());
-        } catch (IOException e) {
-            LOG.warn("{} cannot be deleted: {}", files.rejoinMarker(), Reason.of(e));
+        } catch (OperatorException e) {
+            LOG.warn("{}", e.getMessage());
+        }
+    }
+
+    /**
+     * Whether a node has the Raft log of a founded cluster, or else a state export in a format
+     * version that is too old to serve.
+     *
+     * @throws OperatorException if the node runs
+     */
+    public static boolean mayHaveOldState(NodeConfiguration node, MetadataConfig config) {
+        var repair = new ControlPlaneRepair(config, List.of());
+        if (repair.storedGeneration().isEmpty()) {
+            return ExportDirectory.newestOf(node)
+                    .filter(export -> export.state().versions().isTooOldToServe())
+                    .isPresent();
+        }
+        try (NodeDirectory locked = node.openDirectory()) {
+            locked.withdrawNewClaim();
+            return repair.readLog().isPresent();
+        } catch (IOException _) {
+            return true; // the engine reports a damaged log when it starts
         }
     }
 }

@@ -53,7 +53,7 @@ final class ExportDirectory {
                 .max(StateExport.BY_AGE);
     }
 
-    Path fileOf(StateExport export) {
+    private Path fileOf(StateExport export) {
         return directory.resolve(export.generation() + "-" + export.state().index() + ".backup");
     }
 
@@ -66,17 +66,10 @@ final class ExportDirectory {
             boolean isLater =
                     stored.generation == export.generation()
                             && stored.index > export.state().index();
-            if (stored.generation != export.generation() || isLater || ++kept > KEPT) {
+            if (stored.generation <= export.generation() && (isLater || ++kept > KEPT)) {
                 Files.delete(stored.file);
             }
         }
-    }
-
-    void deleteExports() throws IOException {
-        for (Stored stored : newestFirst()) {
-            Files.delete(stored.file);
-        }
-        DurableFile.fsyncDirectory(directory);
     }
 
     /** Also removes what a crash has left of unfinished writes. */

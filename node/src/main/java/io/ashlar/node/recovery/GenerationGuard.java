@@ -1,16 +1,12 @@
 package io.ashlar.node.recovery;
 
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.Reason;
-import io.ashlar.common.files.DurableFile;
 import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.ControlPlaneRepair;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.node.exit.OperatorException;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -44,39 +40,27 @@ public final class GenerationGuard {
         this.repair = repair;
     }
 
-    /** The marker refuses the start also while the recovered nodes are down. */
-    void checkMarker() {
-        if (Files.exists(files.supersededMarker())) {
-            throw superseded("");
-        }
-    }
-
     /**
+     * Whether a node of a later generation runs. That is recorded, so that this node never starts
+     * in its own again.
+     *
      * @param answers the nodes that run, by generation
-     * @throws OperatorException if one is of a later generation
      */
-    void check(long own, NavigableMap<Long, List<Voter>> answers) {
+    boolean isSuperseded(long own, NavigableMap<Long, List<Voter>> answers) {
         Map.Entry<Long, List<Voter>> newest = answers.lastEntry();
         if (newest == null || newest.getKey() <= own) {
-            return;
+            return false;
         }
         try {
-            DurableFile.write(files.supersededMarker(), new byte[0], DurableFile.PRIVATE);
-        } catch (IOException e) {
-            LOG.warn("{} cannot be written: {}", files.supersededMarker(), Reason.of(e));
+            if (files.superseded()
+                    .filter(known -> known.generation() >= newest.getKey())
+                    .isEmpty()) {
+                files.supersede(newest.getKey(), newest.getValue().getFirst());
+            }
+        } catch (OperatorException e) {
+            LOG.warn("{}", e.getMessage());
         }
-        throw superseded(
-                " on "
-                        + RecoveryReport.time(newest.getKey())
-                        + ", says node "
-                        + newest.getValue().getFirst().node().value());
-    }
-
-    private static OperatorException superseded(String detail) {
-        return OperatorException.start(
-                "the cluster was recovered from a lost majority"
-                        + detail
-                        + "; this node's Raft log is from before that, so run 'ashlar node rejoin' here, and start it again");
+        return true;
     }
 
     /**
@@ -92,12 +76,10 @@ public final class GenerationGuard {
         Task.Work poll =
                 () -> {
                     Set<Voter> unreachable = unreachable(metadata, isReachable);
-                    try {
-                        if (!unreachable.isEmpty()) {
-                            check(own, repair.generationsOf(unreachable));
-                        }
-                    } catch (OperatorException e) {
-                        fatal.accept(String.valueOf(e.getMessage()));
+                    if (!unreachable.isEmpty()
+                            && isSuperseded(own, repair.generationsOf(unreachable))) {
+                        fatal.accept(
+                                "the cluster was recovered without this node, which rejoins it at its next start");
                     }
                 };
         return Task.every("generation check", POLL_INTERVAL, poll).onPlatformThread();

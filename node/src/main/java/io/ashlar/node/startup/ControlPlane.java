@@ -20,28 +20,30 @@ import java.util.function.Predicate;
 
 /** A node's running Raft server. */
 record ControlPlane(ControlPlaneStart start, MetadataServer server) {
+    static MetadataConfig configOf(
+            NodeConfiguration configuration, Optional<NodeSecurity> security) {
+        return new MetadataConfig(
+                configuration.node(),
+                configuration.cluster(),
+                new MetadataFiles(configuration.metadataDirectory()).raft(),
+                configuration.addresses().raft().toString(),
+                configuration.raftVoters(),
+                configuration.bootstrap(),
+                BootId.read(),
+                MetadataConfig.Timing.DEFAULT,
+                reason -> NodeAssembly.halt("the control plane has stopped: " + reason),
+                security.map(NodeSecurity::credentials));
+    }
+
     /**
-     * @throws OperatorException if the node must not take part in Raft
+     * @param start after {@link ControlPlaneStart#prepare}
+     * @throws EngineException.LostLog if the Raft log is missing or damaged
      */
     static ControlPlane start(
             Components components,
-            NodeConfiguration configuration,
+            ControlPlaneStart start,
             ProcessId self,
-            Optional<NodeSecurity> security,
-            ControlPlaneStart.Devices devices) {
-        var config =
-                new MetadataConfig(
-                        configuration.node(),
-                        configuration.cluster(),
-                        new MetadataFiles(configuration.metadataDirectory()).raft(),
-                        configuration.addresses().raft().toString(),
-                        configuration.raftVoters(),
-                        configuration.bootstrap(),
-                        BootId.read(),
-                        MetadataConfig.Timing.DEFAULT,
-                        reason -> NodeAssembly.halt("the control plane has stopped: " + reason),
-                        security.map(NodeSecurity::credentials));
-        var start = ControlPlaneStart.prepare(components.clock, configuration, config, devices);
+            Optional<NodeSecurity> security) {
         MetadataServer server = components.opened("control plane", startServer(start));
         if (!start.isVoter()) {
             server.follow();
@@ -56,6 +58,8 @@ record ControlPlane(ControlPlaneStart start, MetadataServer server) {
         try {
             Files.createDirectories(directory);
             return MetadataServer.start(start.config(), start.generation());
+        } catch (EngineException.LostLog e) {
+            throw e;
         } catch (EngineException e) {
             throw OperatorException.start(e);
         } catch (IOException e) {

@@ -107,7 +107,7 @@ import org.slf4j.LoggerFactory;
  * reverse order: roles are handed off first, then hosts are disconnected, and stores close last.
  *
  * <pre>
- * directory, devices         ownership is checked before anything is written
+ * directory, devices         ownership and generation are checked before anything is written
  * control plane              Ratis and the replicated state
  * loops, transport           the data path, liveness and control threads
  * groups, volumes            they register their messages, then the transport starts
@@ -122,7 +122,7 @@ final class NodeAssembly {
 
     private final NodeConfiguration configuration;
     private final Consumer<OperatorException> fatal;
-    private final Runnable onTooOld;
+    private final NodeProcess.Modes modes;
     private final LocalChecks checks;
     private final Components components;
     private final BootTimeClock clock;
@@ -132,17 +132,16 @@ final class NodeAssembly {
 
     /**
      * @param fatal called with the reason when the running node must exit
-     * @param onTooOld called if the cluster's format version turns out to be too old to serve
      */
     NodeAssembly(
             NodeConfiguration configuration,
             Components components,
             Consumer<OperatorException> fatal,
-            Runnable onTooOld) {
+            NodeProcess.Modes modes) {
         this.configuration = configuration;
         this.components = components;
         this.fatal = fatal;
-        this.onTooOld = onTooOld;
+        this.modes = modes;
         checks = new LocalChecks(configuration.node());
         clock = components.clock;
         env = components.env;
@@ -168,7 +167,8 @@ final class NodeAssembly {
             DeviceSet devices,
             ProcessId self,
             KeyRing keys,
-            Optional<NodeSecurity> security) {}
+            Optional<NodeSecurity> security,
+            ControlPlaneStart start) {}
 
     /**
      * @param shard runs the control loops
@@ -186,10 +186,10 @@ final class NodeAssembly {
      */
     void start(boolean hasWaited) {
         Base base = openBase();
-        ControlPlane control = startControlPlane(base);
+        ControlPlane control = ControlPlane.start(components, base.start, base.self, base.security);
         ControlState stored = control.metadata().state();
         if (!hasWaited && stored.isFounded() && stored.versions().isTooOldToServe()) {
-            onTooOld.run();
+            modes.awaitFinalize();
             return;
         }
         startExports(base, control);
@@ -226,22 +226,28 @@ final class NodeAssembly {
         Path home = configuration.metadataDirectory();
         var directory = opened("directory", configuration.openDirectory());
         run(new MetadataReserve(home).task());
+        Optional<NodeSecurity> security = NodeSecurity.open(configuration, clock);
+        var start =
+                new ControlPlaneStart(
+                        configuration, directory, ControlPlane.configOf(configuration, security));
         var devices =
-                DeviceSet.open(configuration, directory, descriptors.indexFiles(), clock, random);
+                DeviceSet.open(
+                        configuration,
+                        directory,
+                        start.prepare(),
+                        descriptors.indexFiles(),
+                        clock,
+                        random);
         opened("devices", devices);
+        start.enter(devices.working());
         long incarnation = directory.nextIncarnation(env.millis(), random);
         ProcessId self = new ProcessId(configuration.node(), incarnation);
         LOG.info("{} starts in cluster {}", self, configuration.cluster());
 
         KeyRing keys = KeyRing.open(configuration.keyFile());
         run(keys.task());
-        Optional<NodeSecurity> security = NodeSecurity.open(configuration, clock);
-        return new Base(descriptors, health, ucx, bootId, directory, devices, self, keys, security);
-    }
-
-    private ControlPlane startControlPlane(Base base) {
-        var devices = ControlPlaneStart.Devices.of(base.devices.working(), base.devices.absent());
-        return ControlPlane.start(components, configuration, base.self, base.security, devices);
+        return new Base(
+                descriptors, health, ucx, bootId, directory, devices, self, keys, security, start);
     }
 
     private void startExports(Base base, ControlPlane control) {
@@ -349,7 +355,7 @@ final class NodeAssembly {
                         base.devices::classes,
                         shard,
                         fatal,
-                        onTooOld);
+                        modes::awaitFinalize);
         opened("registration", registration.start()::run);
         watch(base.devices, registration, shard);
         return registration;
@@ -469,7 +475,9 @@ final class NodeAssembly {
                         new NodeRaft(control.server(), votes::remove),
                         new NodeDevices(
                                 devices, groups, registration, metrics, disks, usage, nearlyFull),
-                        new NodeStatus(data.path, data.stalls, rebuilds, base.health),
+                        new NodeStatus(
+                                data.path, data.stalls, rebuilds, base.health, base.start.known()),
+                        modes.recovery(metadata),
                         base.keys::read,
                         volumes.moves(),
                         volumes.snapshots(),

@@ -5,6 +5,7 @@ import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.ProcessId;
 import io.ashlar.control.core.LocalStatus;
 import io.ashlar.metadata.planning.Links;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.node.datapath.DataPath;
 import io.ashlar.node.services.RebuildMeter;
 import io.ashlar.node.services.StallWatchdog;
@@ -15,7 +16,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** What this node reports about itself. */
-record NodeStatus(DataPath path, StallWatchdog stalls, RebuildMeter rebuilds, LocalHealth health)
+record NodeStatus(
+        DataPath path,
+        StallWatchdog stalls,
+        RebuildMeter rebuilds,
+        LocalHealth health,
+        ControlState storedState)
         implements LocalStatus {
     @Override
     public boolean isReady() {

@@ -1,90 +1,116 @@
 package io.ashlar.node.startup;
 
-import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.common.Reason;
-import io.ashlar.common.files.DurableFile;
+import io.ashlar.common.data.WireFormatException;
+import io.ashlar.common.time.BootTimeClock;
+import io.ashlar.common.time.WallClock;
+import io.ashlar.metadata.recovery.Choices;
 import io.ashlar.metadata.recovery.RecoveryFiles;
-import io.ashlar.metadata.state.Survey;
+import io.ashlar.metadata.recovery.RecoveryProposal;
+import io.ashlar.metadata.recovery.RecoveryRefusal;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.node.configuration.ConfigurationFile;
+import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.configuration.Security;
 import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.logging.Logging;
-import io.ashlar.node.recovery.RecoveryStart;
-import io.ashlar.node.recovery.StoppedNode;
-import io.ashlar.node.services.CarrierWatchdog;
+import io.ashlar.node.recovery.RemoteNodes;
+import io.ashlar.security.CredentialException;
+import io.ashlar.security.NodeCredentials;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 
 /**
- * The process behind the commands that work on a stopped node. Its arguments are the configuration,
- * a temporary directory, and one of:
- *
- * <pre>
- * survey FILE
- * start [--dry-run] [--accept-data-loss] [--backup=FILE] [--survey=FILE]...
- * </pre>
- *
- * It prints its report, and warnings on standard error. If it fails, the reason is the last line
- * there.
+ * The process behind {@code ashlar recovery start}. Its arguments are the node's configuration, and
+ * the command's options as {@code --name=value}. It prints its report, and then {@link #QUESTION}
+ * on a line. It applies the recovery if it then reads a line. A failure goes to standard error.
  */
 public final class RecoveryMain {
-    private RecoveryMain() {}
+    private static final String QUESTION = "?";
 
-    public static void main(String[] arguments) {
+    private final List<String> options;
+
+    private RecoveryMain(List<String> options) {
+        this.options = options;
+    }
+
+    public static void main(String[] arguments) throws IOException {
         Locale.setDefault(Locale.ROOT);
         Logging.silence();
         Umask.restrictToOwner();
-        CarrierWatchdog.start();
-        List<String> options = List.of(arguments).subList(3, arguments.length);
         int code = OperatorException.EXIT_START;
-        try (StoppedNode node =
-                new StoppedNode(
-                        ConfigurationFile.read(Path.of(arguments[0])),
-                        Path.of(arguments[1]),
-                        System.err::println)) {
-            if (arguments[2].equals("survey")) {
-                write(Path.of(options.getFirst()), node.survey());
-                node.unsurveyedChanges()
-                        .map(changes ->
-                                changes
-                                        + "; the survey leaves it out, so copy that file too, and give it to 'ashlar recovery start --backup'")
-                        .ifPresent(System.err::println);
-            } else {
-                new RecoveryStart(
-                                paths(options, "--survey="),
-                                paths(options, "--backup=").stream().findFirst(),
-                                options.contains("--accept-data-loss"),
-                                options.contains("--dry-run"))
-                        .run(node, System.out::println);
-            }
+        try {
+            new RecoveryMain(List.of(arguments)).run(ConfigurationFile.read(Path.of(arguments[0])));
             code = 0;
-        } catch (OperatorException | DeviceException e) {
+        } catch (OperatorException | RecoveryRefusal | CredentialException e) {
             System.err.println(e.getMessage());
         }
         System.exit(code);
     }
 
-    private static void write(Path file, Survey survey) {
-        try {
-            DurableFile.write(file, RecoveryFiles.encode(survey), DurableFile.PRIVATE);
-        } catch (IOException e) {
+    private void run(NodeConfiguration node) throws IOException {
+        if (node.layout().isWitness()) {
             throw OperatorException.start(
-                    file + " cannot be written: " + Reason.of(e) + "; name another file", e);
+                    "a witness cannot be the only voter; run this on a server");
         }
-        System.out.printf(
-                "wrote %s: node %s, with %s replicas, %s Raft log and %s backup%n",
-                file,
-                survey.node().id().value(),
-                survey.replicas().size(),
-                survey.log().isPresent() ? "its" : "no",
-                survey.export().isPresent() ? "a" : "no");
+        var choices =
+                new Choices(
+                        Set.copyOf(values("--lost")),
+                        values("--keep").stream().findFirst(),
+                        Set.copyOf(values("--accept-loss")),
+                        options.contains("--accept-old-state"),
+                        values("--backup").stream()
+                                .findFirst()
+                                .map(file -> readExport(Path.of(file), node.cluster())));
+        Optional<NodeCredentials> credentials =
+                node.security() instanceof Security.Tls tls
+                        ? Optional.of(
+                                new NodeCredentials(node.credentials(tls), InstantSource.system()))
+                        : Optional.empty();
+        var nodes = new RemoteNodes(node, credentials, new BootTimeClock(), System.out::println);
+        Runtime.getRuntime().addShutdownHook(new Thread(nodes::close));
+        nodes.stop(choices, values("--survey"), options.contains("--stop-cluster"));
+        var proposal = new RecoveryProposal(nodes, choices, WallClock.system().millis());
+        System.out.println(proposal.report());
+        proposal.checkConsents();
+        System.out.println(QUESTION);
+        if (System.in.read() >= 0) {
+            proposal.apply();
+        }
     }
 
-    private static List<Path> paths(List<String> options, String prefix) {
+    private List<String> values(String name) {
         return options.stream()
-                .filter(option -> option.startsWith(prefix))
-                .map(option -> Path.of(option.substring(prefix.length())))
+                .filter(option -> option.startsWith(name + "="))
+                .map(option -> option.substring(name.length() + 1))
                 .toList();
+    }
+
+    private static StateExport readExport(Path file, UUID cluster) {
+        try {
+            StateExport export = RecoveryFiles.readExport(file);
+            if (!export.state().clusterId().equals(cluster)) {
+                throw OperatorException.start(
+                        "%s is of cluster %s, and this node belongs to %s; name another file"
+                                .formatted(file, export.state().clusterId(), cluster));
+            }
+            return export;
+        } catch (IOException e) {
+            throw OperatorException.start(
+                    file + " cannot be read: " + Reason.of(e) + "; check its name and mode", e);
+        } catch (WireFormatException e) {
+            throw OperatorException.start(
+                    file
+                            + ": "
+                            + e.getMessage()
+                            + "; name a file that 'ashlar recovery backup' wrote",
+                    e);
+        }
     }
 }

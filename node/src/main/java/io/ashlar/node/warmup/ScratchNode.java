@@ -18,6 +18,7 @@ import io.ashlar.node.configuration.NodeLayout;
 import io.ashlar.node.configuration.Security;
 import io.ashlar.node.configuration.SmartSettings;
 import io.ashlar.node.datapath.DataPath;
+import io.ashlar.node.devices.Admission;
 import io.ashlar.node.devices.DeviceSet;
 import io.ashlar.node.identity.NodeDirectory;
 import io.ashlar.nvme.NvmeTarget;
@@ -144,6 +145,7 @@ final class ScratchNode implements AutoCloseable {
                         DeviceSet.open(
                                 configuration,
                                 directory,
+                                Admission.NEW_CLUSTER,
                                 INDEX_FILES,
                                 shared.clock(),
                                 shared.random()));

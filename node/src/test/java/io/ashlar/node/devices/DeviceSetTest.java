@@ -101,8 +101,11 @@ class DeviceSetTest {
         directory.close();
     }
 
+    private Admission admission = Admission.NEW_CLUSTER;
+
     private DeviceSet open() {
-        return DeviceSet.open(configuration, directory, mounts(), 64, new BootTimeClock(), random);
+        return DeviceSet.open(
+                configuration, directory, admission, mounts(), 64, new BootTimeClock(), random);
     }
 
     private MountTable mounts() {

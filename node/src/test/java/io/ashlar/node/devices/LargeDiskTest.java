@@ -111,6 +111,7 @@ class LargeDiskTest {
         return DeviceSet.open(
                 DeviceSetTest.configuration(home, List.of(disk), Long.MAX_VALUE),
                 directory,
+                Admission.NEW_CLUSTER,
                 64,
                 new BootTimeClock(),
                 random);

@@ -75,7 +75,8 @@ final class OneNode implements AutoCloseable {
                                 configuration.dataDirectories().get(i),
                                 Optional.of(devices.get(i)),
                                 Optional.empty(),
-                                Optional.empty()))
+                                Optional.empty(),
+                                false))
                 .toList();
     }
 

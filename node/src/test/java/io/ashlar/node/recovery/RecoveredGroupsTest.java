@@ -20,9 +20,9 @@ import io.ashlar.common.version.FormatVersion;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.recovery.SavedState;
+import io.ashlar.metadata.recovery.Survey;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
-import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeLayers;
 import io.ashlar.replication.ExternalImages;
@@ -85,15 +85,7 @@ final class RecoveredGroupsTest {
                     new StoreOp.PutState(OneNode.GROUP, LearnState.encode(LearnState.INCOMPLETE)));
 
             StoredReplicas stored = new StoredReplicas(device);
-            var survey =
-                    new Survey(
-                            Fixtures.CLUSTER,
-                            node.record,
-                            "",
-                            Optional.empty(),
-                            Optional.empty(),
-                            false,
-                            stored.survey());
+            var survey = new Survey(node.record, "", stored.survey(_ -> true));
             var plan =
                     new RecoveryPlan(
                             new SavedState(new StateExport(saved, 0, 1), "a test", true),
@@ -160,7 +152,9 @@ final class RecoveredGroupsTest {
     }
 
     private static List<Survey.Layer> layers(StoredReplicas stored) {
-        return stored.survey().stream().flatMap(replica -> replica.layers().stream()).toList();
+        return stored.survey(_ -> true).stream()
+                .flatMap(replica -> replica.layers().stream())
+                .toList();
     }
 
     private VolumeId create(OneNode node, String name) {

@@ -84,7 +84,8 @@ class DiskMonitorTest {
                             Path.of("data" + i),
                             Optional.of(device()),
                             Optional.empty(),
-                            Optional.empty()));
+                            Optional.empty(),
+                            false));
             attach(i, "sd" + i);
             report("sd" + i, "S" + i, GOOD);
             setReplica(SELF, i, true);

@@ -11,13 +11,16 @@ import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.chunkstore.WriteResult;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.recovery.StoredSplits;
+import io.ashlar.metadata.recovery.Survey;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Survey;
+import io.ashlar.replication.coding.Fragment;
+import io.ashlar.replication.coding.Stripe;
 import io.ashlar.replication.coding.StripeMap;
 import io.ashlar.replication.coding.StripeMapCodec;
 import io.ashlar.replication.group.replica.LearnState;
@@ -28,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
@@ -37,6 +39,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Offline access to the replicas on a device, for a recovery. All methods block. */
 public final class StoredReplicas {
@@ -56,9 +59,13 @@ public final class StoredReplicas {
         return describe(_ -> List.of());
     }
 
-    /** Like {@link #logs}, with the layers. This lists every chunk. */
-    public List<Survey.Replica> survey() {
-        return describe(this::layers);
+    /**
+     * Like {@link #logs}, with the layers. This lists every chunk.
+     *
+     * @param isListed whether the fragments on a device will be available
+     */
+    public List<Survey.Replica> survey(Predicate<DeviceId> isListed) {
+        return describe(group -> layers(group, isListed));
     }
 
     private List<Survey.Replica> describe(Function<PgId, List<Survey.Layer>> layers) {
@@ -80,8 +87,7 @@ public final class StoredReplicas {
         return replicas;
     }
 
-    private List<Survey.Layer> layers(PgId group) {
-        // Chunks come in the order of their indexes, so the last one of a layer is its highest.
+    private List<Survey.Layer> layers(PgId group, Predicate<DeviceId> isListed) {
         Map<ChunkId, Survey.Layer> layers = new TreeMap<>();
         Optional<ChunkId> after = Optional.empty();
         while (true) {
@@ -89,14 +95,20 @@ public final class StoredReplicas {
             device.chunks(group, after, PAGE, tasks::add, page::complete);
             List<ChunkId> chunks = await(page);
             for (ChunkId chunk : chunks) {
-                layers.put(
-                        new ChunkId(chunk.volume(), chunk.layer(), 0),
-                        new Survey.Layer(chunk.volume(), chunk.layer(), chunk.index()));
-                if (chunk.isStripeMap()) {
-                    for (long layer : encodedLayers(group, chunk)) {
-                        layers.put(
-                                new ChunkId(chunk.volume(), layer, 0),
-                                new Survey.Layer(chunk.volume(), layer, chunk.index()));
+                add(layers, new Survey.Layer(chunk.volume(), chunk.layer(), chunk.index()));
+                for (Stripe stripe :
+                        chunk.isStripeMap() ? stripes(group, chunk) : List.<Stripe>of()) {
+                    long left =
+                            stripe.fragments().stream()
+                                    .map(Fragment::device)
+                                    .filter(isListed)
+                                    .count();
+                    boolean isLost = !stripe.isTombstone() && left < stripe.code().data();
+                    for (Stripe.Extent extent : stripe.extents()) {
+                        add(
+                                layers,
+                                new Survey.Layer(
+                                        chunk.volume(), extent.layer(), chunk.index(), isLost));
                     }
                 }
             }
@@ -107,16 +119,29 @@ public final class StoredReplicas {
         }
     }
 
+    /** Chunks come in the order of their indexes, so the last one of a layer is its highest. */
+    private static void add(Map<ChunkId, Survey.Layer> layers, Survey.Layer layer) {
+        layers.merge(
+                new ChunkId(layer.volume(), layer.layer(), 0),
+                layer,
+                (a, b) ->
+                        new Survey.Layer(
+                                b.volume(),
+                                b.layer(),
+                                b.lastChunk(),
+                                a.lacksFragments() || b.lacksFragments()));
+    }
+
     /** None if this replica's map is damaged or incomplete. */
-    private Set<Long> encodedLayers(PgId group, ChunkId map) {
+    private List<Stripe> stripes(PgId group, ChunkId map) {
         var layers = new CompletableFuture<ChunkLayers>();
         device.layers(group, map.volume(), map.index(), tasks::add, layers::complete);
         int blocks = await(layers).above().getOrDefault(map.layer(), new BitSet()).length();
         var read = new CompletableFuture<ReadResult>();
         device.read(group, new BlockRange(map, 0, Math.max(1, blocks)), tasks::add, read::complete);
         return await(read) instanceof ReadResult.Ok(Blocks found)
-                ? StripeMapCodec.decode(found.data()).orElse(StripeMap.EMPTY).blocks().keySet()
-                : Set.of();
+                ? StripeMapCodec.decode(found.data()).orElse(StripeMap.EMPTY).stripes()
+                : List.of();
     }
 
     /**
@@ -127,13 +152,6 @@ public final class StoredReplicas {
     public void adopt(ControlState state) {
         device.resumeDeletions(tasks::add);
         runUntil(() -> !device.isDeleting());
-        for (Survey.Replica replica : logs()) {
-            Pool pool = state.pools().get(replica.group().pool());
-            if (pool != null && replica.groupCount() > pool.pgCount()) {
-                // The recovery did not see this node, nor the split that it has made.
-                write(List.of(new StoreOp.DropGroup(replica.group())));
-            }
-        }
         // A learner is split first, since it may be promoted in only some of its groups.
         for (Survey.Replica replica : logs()) {
             Pool pool = state.pools().get(replica.group().pool());
@@ -144,21 +162,17 @@ public final class StoredReplicas {
             }
         }
         promoteLearners(state);
+        discardNewer(state);
     }
 
     /**
      * Gives up the writes that the cluster lacks. Such a replica keeps its chunks but not its log,
      * so that its catch-up compares every chunk.
-     *
-     * @param hasDiverged whether the node has followed another history of the control state, in
-     *     which the same epochs and ids may have meant something else
      */
-    public void discardNewer(ControlState state, boolean hasDiverged) {
+    public void discardNewer(ControlState state) {
         for (Survey.Replica replica : logs()) {
             PgId id = replica.group();
-            if (hasDiverged && id.pool() >= state.nextPoolId()) {
-                write(List.of(new StoreOp.DropGroup(id)));
-            } else if (isNewer(replica, state, hasDiverged)) {
+            if (isNewer(replica, state)) {
                 write(
                         List.of(
                                 new StoreOp.ReplaceLog(id, List.of()),
@@ -170,7 +184,7 @@ public final class StoredReplicas {
     }
 
     /** A replica that a group still depends on is left unchanged. */
-    private boolean isNewer(Survey.Replica replica, ControlState state, boolean hasDiverged) {
+    private boolean isNewer(Survey.Replica replica, ControlState state) {
         List<PgConfig> groups =
                 StoredSplits.splitReplicas(List.of(replica), state).stream()
                         .map(each -> state.placementGroups().get(each.group()))
@@ -183,7 +197,7 @@ public final class StoredReplicas {
         return !isMember
                 && groups.stream()
                         .anyMatch(group ->
-                                hasDiverged
+                                replica.isGivenUpBy(state.recovery())
                                         || group.restarts()
                                                 .exceededBy(replica.epoch(), replica.committed())
                                                 .isPresent());

@@ -7,6 +7,7 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.control.LocalNode;
+import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Growth;
 import io.ashlar.control.core.ImportWriter;
 import io.ashlar.control.core.LocalDevice;
@@ -52,6 +53,11 @@ record SimLocalNode(
                 this,
                 this,
                 this,
+                _ -> {
+                    throw ControlException.invalid(
+                            "a simulated node takes no step through its API",
+                            "use RecoveryProposal");
+                },
                 () -> new LocalKeys(SimKeys.CLUSTER, Optional.empty()),
                 node.moves(),
                 node.snapshots(),

@@ -8,9 +8,9 @@ import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.recovery.SavedState;
+import io.ashlar.metadata.recovery.Survey;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
-import io.ashlar.metadata.state.Survey;
 import io.ashlar.replication.coding.Fragment;
 import io.ashlar.replication.service.StoredReplicas;
 import io.ashlar.simulation.OfflineReplicas;
@@ -19,7 +19,6 @@ import io.ashlar.simulation.world.SimProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -121,15 +120,7 @@ final class CodedRecoveryTest {
                             coded.disk(node),
                             new SimProcess(
                                     cluster.world(), new ProcessId(node, 0), record.bootId(), 0)));
-            surveys.add(
-                    new Survey(
-                            saved.clusterId(),
-                            record,
-                            "",
-                            Optional.empty(),
-                            Optional.empty(),
-                            false,
-                            disks.getLast().survey()));
+            surveys.add(new Survey(record, "", disks.getLast().survey(_ -> true)));
         }
         ControlState state =
                 new RecoveryPlan(

@@ -15,11 +15,9 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Placement;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
-import io.ashlar.metadata.recovery.Lineage;
-import io.ashlar.metadata.recovery.StoredSplits;
+import io.ashlar.metadata.recovery.Survey;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
-import io.ashlar.metadata.state.Survey;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules;
@@ -148,7 +146,7 @@ final class RecoverableCluster {
         }
 
         Survey survey() {
-            return new Survey(CLUSTER, record(0), "", raftLog, backup, false, replicas().survey());
+            return new Survey(record(0), "", replicas().survey(_ -> true));
         }
 
         /** Makes it the only voter of a new generation; it is not started yet. */
@@ -156,21 +154,6 @@ final class RecoverableCluster {
             raftLog = Optional.of(new StateExport(state, millis(), 0));
             replicas().adopt(state);
             beginGeneration(state);
-        }
-
-        /** False if it is refused for its newer data. */
-        boolean rejoin() {
-            boolean isNewer =
-                    StoredSplits.splitReplicas(replicas().logs(), state()).stream()
-                                    .anyMatch(state().recovery()::lacksWritesOf)
-                            || backup.filter(own ->
-                                            !Lineage.missingChanges(own.state(), state()).isEmpty())
-                                    .isPresent();
-            if (!isNewer) {
-                replicas().adopt(state());
-                start();
-            }
-            return !isNewer;
         }
     }
 

@@ -103,6 +103,17 @@ DEVICE_FAILED:
   confirm: >-
     `ashlar node show NODE` lists each device as `ok`, and `ashlar status` shows 0 degraded groups.
 
+DEVICE_FOREIGN:
+  cause: >-
+    A device belongs to another history than the cluster: a recovery has not surveyed it, or a voter was restored from
+    an image.
+  effect: Its node does not open it. It may have newer data than the hosts see.
+  remedy: >-
+    [Choose a side](recovery.md#two-histories). To keep the cluster's, run `ashlar device replace NODE --wipe`, which
+    **deletes the device's data**.
+  confirm: >-
+    `ashlar node show NODE` lists each device as `ok`.
+
 DEVICE_FULL:
   cause: A device, or the disk with its index, has only its reserve left.
   effect: Writes to its placement groups fail, and background work waits.
@@ -441,7 +452,7 @@ NEWER_DATA_KEPT:
   cause: A node has acknowledged writes that the cluster lacks, because another node was restored from an image.
   effect: Hosts may have read stale data, and their new writes are based on it.
   remedy: >-
-    Stop the hosts' I/O. Then [choose which side to keep](recovery.md#a-machine-was-restored-from-an-image). **The other
+    Stop the hosts' I/O. Then [choose which side to keep](recovery.md#two-histories). **The other
     side's writes are lost,** so export them first.
   confirm: >-
     `ashlar status` shows all nodes up, and 0 degraded groups.
@@ -496,6 +507,16 @@ NODE_STALLED:
     lasts, save `ashlar support-bundle`, and [restart the node](operations.md#stop-or-restart-a-node).
   confirm: >-
     `ashlar status` shows the node with primaries again.
+
+NODE_STANDBY:
+  cause: >-
+    A node must not take part in Raft: its log is lost or belongs to another history, it waits for a leader to rejoin,
+    or it has stopped for a recovery.
+  effect: The node serves no hosts, and its devices are closed. Its status shows the state from its disks.
+  remedy: >-
+    Follow the condition's remedy, or look the case up in [Recovery](recovery.md).
+  confirm: >-
+    `ashlar status` shows the node as up.
 
 NODE_WARMING_UP:
   cause: A node that has just started [warms up](install.md#warm-up) before it joins its placement groups.

@@ -36,7 +36,8 @@ class DeviceReplacementTest extends ApiFixture {
                         Path.of("/srv/disk1"),
                         Optional.empty(),
                         Optional.of("its index is missing"),
-                        Optional.of(Path.of("/srv/index"))));
+                        Optional.of(Path.of("/srv/index")),
+                        false));
         restartWithoutDevice(1);
     }
 

@@ -1,37 +1,22 @@
-package io.ashlar.metadata.state;
+package io.ashlar.metadata.recovery;
 
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.state.Recovery;
 import java.util.List;
-import java.util.Optional;
-import java.util.UUID;
 
 /**
- * What a stopped node has on its disks: the input of a recovery.
+ * The replicas on those devices of a node that a recovery has listed.
  *
- * @param node with its addresses and working devices
+ * @param node with its addresses, and the listed devices that it could open
  * @param key the fingerprint of its public key; empty if it has none
- * @param log the state at the end of its Raft log, with the term of the last entry. The last
- *     entries may not have been committed
- * @param export the newest one on its data disks
- * @param isExportOutdated whether the node could not write the exports after that one
  */
-public record Survey(
-        UUID cluster,
-        NodeRecord node,
-        String key,
-        Optional<StateExport> log,
-        Optional<StateExport> export,
-        boolean isExportOutdated,
-        List<Replica> replicas) {
+public record Survey(NodeRecord node, String key, List<Replica> replicas) {
+
     public Survey {
         replicas = List.copyOf(replicas);
-    }
-
-    public Survey withReplicas(List<Replica> others) {
-        return new Survey(cluster, node, key, log, export, isExportOutdated, others);
     }
 
     /**
@@ -72,8 +57,31 @@ public record Survey(
             return new Replica(
                     other, device, epoch, sequence, committed, isLearning, layers, count);
         }
+
+        /** Whether it has writes that the last recovery decided to give up. */
+        public boolean isGivenUpBy(Recovery recovery) {
+            PgId former = group;
+            while (!recovery.positions().containsKey(former) && former.index() > 0) {
+                former = former.parent(); // it was split after the recovery
+            }
+            Recovery.Position position = recovery.positions().get(former);
+            return position != null && epoch < recovery.epoch() && isAheadOf(position);
+        }
+
+        /** Whether it has writes beyond a position that may have been acknowledged. */
+        boolean isAheadOf(Recovery.Position position) {
+            return epoch > position.epoch() || committed > position.sequence();
+        }
     }
 
-    /** A layer of which a replica has chunks, and the highest index among them. */
-    public record Layer(VolumeId volume, long layer, long lastChunk) {}
+    /**
+     * A layer of which a replica has chunks, and the highest index among them.
+     *
+     * @param lacksFragments whether it has encoded blocks that the listed devices cannot restore
+     */
+    public record Layer(VolumeId volume, long layer, long lastChunk, boolean lacksFragments) {
+        public Layer(VolumeId volume, long layer, long lastChunk) {
+            this(volume, layer, lastChunk, false);
+        }
+    }
 }

@@ -1,0 +1,41 @@
+package io.ashlar.metadata.recovery;
+
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.state.StateExport;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The options of {@code ashlar recovery start}. A node or a device is named by its id.
+ *
+ * @param lost nodes and devices
+ * @param keep a node or a device, whose history continues if there are two
+ * @param acceptedLosses the names of the volumes that may lose data
+ * @param acceptsOldState whether administrative changes may be undone
+ * @param backup used if the nodes have no newer state
+ */
+public record Choices(
+        Set<String> lost,
+        Optional<String> keep,
+        Set<String> acceptedLosses,
+        boolean acceptsOldState,
+        Optional<StateExport> backup) {
+
+    public boolean isLost(NodeId node) {
+        return lost.contains(nameOf(node));
+    }
+
+    boolean isLost(DeviceId device) {
+        return lost.contains(device.toString());
+    }
+
+    boolean keeps(NodeId node, DeviceId device) {
+        return keep.filter(name -> name.equals(nameOf(node)) || name.equals(device.toString()))
+                .isPresent();
+    }
+
+    static String nameOf(NodeId node) {
+        return Integer.toString(node.value());
+    }
+}

@@ -1,0 +1,18 @@
+package io.ashlar.node.devices;
+
+import io.ashlar.common.DeviceId;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * Which devices a node opens and formats.
+ *
+ * @param generation with which new devices are stamped; empty if none may be formatted
+ * @param foreign the devices that stay closed, each with the reason
+ * @param isFormerNode whether the node has run before, so that an empty directory may be the mount
+ *     point of a disk with data
+ */
+public record Admission(
+        OptionalLong generation, Map<DeviceId, String> foreign, boolean isFormerNode) {
+    public static final Admission NEW_CLUSTER = new Admission(OptionalLong.of(0), Map.of(), false);
+}
