@@ -3976,7 +3976,7 @@ components:
       type: object
       required: [code, message]
       properties:
-        code: {type: string, description: See recovery.md}
+        code: {type: string, description: '`OLD_STATE`, `NEWER_LAYERS`, `GROWN`, `MOVED`, `MOVING`, `IN_UNKNOWN_POOL`, `IMPORTING`, `UNKNOWN`, `LOST_WRITES` or `RESTORED`'}
         message: {type: string}
     ReleaseVolumes:
       type: object
