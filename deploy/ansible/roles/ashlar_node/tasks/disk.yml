@@ -23,19 +23,5 @@
   when: ansible_check_mode and ashlar_node_disk_kind != 'ashlar'
 
 - name: Mount the file system
+  ansible.builtin.import_tasks: mount.yml
   when: ashlar_node_disk_kind == 'ashlar' or not ansible_check_mode
-  block:
-    - name: Read the UUID of {{ disk.device }}
-      ansible.builtin.command: blkid --probe --output value --match-tag UUID {{ disk.device | quote }}
-      register: ashlar_node_uuid
-      changed_when: false
-      check_mode: false
-
-    # Without "discard", which delays fsyncs; fstrim.timer discards free space once a week.
-    - name: Mount {{ disk.path }}
-      ansible.posix.mount:
-        src: UUID={{ ashlar_node_uuid.stdout }}
-        path: "{{ disk.path }}"
-        fstype: ext4
-        opts: noatime,nofail
-        state: "{{ 'present' if ashlar_node_mounted.rc == 0 else 'mounted' }}"

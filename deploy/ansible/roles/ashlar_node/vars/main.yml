@@ -33,3 +33,21 @@ ashlar_node_paths_and_parents: |-
   {% endfor %}
   {% endfor %}
   {{ paths | unique(case_sensitive=true) | list }}
+# The variables of recover.yml. A list may also be a string with commas.
+ashlar_node_lost: >-
+  {{ [lost | default([])] | flatten | join(',') | regex_findall('[^,\s]+') }}
+ashlar_node_recovery_options:
+  --lost: "{{ ashlar_node_lost }}"
+  --keep: "{{ [keep | default('')] }}"
+  --accept-loss: "{{ [accept_loss | default([])] | flatten }}"
+  --survey: "{{ ([survey | default([])] | flatten | join(',')).split(',') }}"
+  --backup: "{{ [ashlar_node_backup_copy.path | default('')] }}"
+ashlar_node_recovery_command: |-
+  {% set words = ['ashlar', 'recovery', 'start', '--yes' if confirm | default(false) | bool else '--dry-run'] %}
+  {% for option, values in ashlar_node_recovery_options.items() %}
+  {% for value in values | map('string') | select %}
+  {% set _ = words.append(option + '=' + value) %}
+  {% endfor %}
+  {% endfor %}
+  {{ words + (['--accept-old-state'] if accept_old_state | default(false) | bool else [])
+     + (['--stop-cluster'] if stop_cluster | default(false) | bool else []) }}
