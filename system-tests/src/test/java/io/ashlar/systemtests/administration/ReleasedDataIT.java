@@ -275,34 +275,27 @@ final class ReleasedDataIT {
         cluster.close();
         cluster.startNode(3);
         cluster.close();
-        List<String> start = new ArrayList<>(List.of("recovery", "start", "--yes"));
-        for (int node = DevCluster.NODES; node >= 1; node--) {
+        for (int node = 1; node <= DevCluster.NODES; node++) {
             Program.run(
                             TIMEOUT,
                             "rm",
                             "-r",
                             cluster.directory() + "/node" + node + "/metadata/raft")
                     .orThrow();
-            if (node > 1) {
-                String survey = cluster.directory() + "/node" + node + ".survey";
-                onStoppedNode(cluster, node, List.of("recovery", "survey", survey));
-                start.addAll(List.of("--survey", survey));
-            }
+            cluster.startNode(node);
         }
-        onStoppedNode(cluster, 1, start);
-        onStoppedNode(cluster, 2, List.of("node", "rejoin"));
-        onStoppedNode(cluster, 3, List.of("node", "rejoin"));
+        List<String> command =
+                List.of(
+                        HOME.resolve("bin/ashlar").toString(),
+                        "recovery",
+                        "start",
+                        "--yes",
+                        "--config=" + cluster.directory() + "/node1/node.yaml");
+        assertThat(Program.run(TIMEOUT, Map.of("ASHLAR_NO_BUILD", "1"), command).orThrow().output())
+                .contains("a state export on node", "Surveyed: nodes 1, 2, 3");
         cluster.start();
         cluster.api(1).change("POST", "/v1/recovery/release", "{\"all\": true}");
         cluster.api(1).change("POST", "/v1/recovery/finish", "");
-    }
-
-    private static void onStoppedNode(DevCluster cluster, int node, List<String> arguments)
-            throws Exception {
-        List<String> command = new ArrayList<>(List.of(HOME.resolve("bin/ashlar").toString()));
-        command.addAll(arguments);
-        command.addAll(List.of("--config", cluster.directory() + "/node" + node + "/node.yaml"));
-        Program.run(TIMEOUT, Map.of("ASHLAR_NO_BUILD", "1"), command).orThrow();
     }
 
     private static void check(ReleasedVersion version, Scenario scenario) throws Exception {

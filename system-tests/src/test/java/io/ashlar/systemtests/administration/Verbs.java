@@ -60,7 +60,7 @@ final class Verbs {
         run.addAll(List.of("token create", "token list", "token revoke"));
         run.addAll(List.of("token list-join", "token revoke-join"));
         // In the suite "recovery".
-        run.addAll(List.of("node rejoin", "recovery backup", "recovery survey", "recovery start"));
+        run.addAll(List.of("node rejoin", "recovery backup", "recovery start"));
         run.addAll(List.of("recovery show", "recovery release", "recovery finish"));
     }
 

@@ -455,8 +455,7 @@ final class BackupIT {
                     ashlar backup policy set site db --repository site --wait
                     ashlar backup extract s3://backups/site site out.img $place
                     cmp in.img out.img
-                    ashlar dev stop --dir site
-                    ashlar recovery survey site.survey --config site/node1/node.yaml
+                    ashlar recovery start --stop-cluster --dry-run --config site/node1/node.yaml
                     """
                             .formatted(
                                     proxy.url(),

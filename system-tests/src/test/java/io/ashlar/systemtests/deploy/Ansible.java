@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -81,6 +82,13 @@ final class Ansible {
                         id,
                         "ashlar_disks",
                         disks));
+    }
+
+    /** Its SSH port in the inventory is then a closed one. */
+    void makeUnreachable(Server server) {
+        Map<Object, Object> node = new HashMap<>((Map<?, ?>) nodes.get(server.name()));
+        node.put("ansible_port", 1);
+        nodes.put(server.name(), node);
     }
 
     void forget(Server server) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.systemtests.cluster.FailingDisk;
+import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.security.Machines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,14 +31,11 @@ final class RecoveryIT {
     private static final String REINSTALLED = "A server was reinstalled";
     private static final String REINSTALLED_OPEN = "In an open cluster";
     static final String LOST_MAJORITY = "A majority of the voters is lost";
-    private static final String SEVERAL_NODES = "Several nodes have their disks";
     private static final String SYSTEM_DISKS = "Every system disk is lost";
     private static final String LAST_COPY = "A failed disk has the last copy";
-    private static final String NO_BACKUP = "The disks have no state export";
-    private static final String NO_REPLICA = "No replica is up to date";
-    private static final String HELD = "Volumes are held";
-    private static final String FORMER_VOTER = "A former voter returns";
-    private static final String NEWER_DATA = "A returning node has newer data";
+    static final String HELD = "Volumes are held";
+
+    private static final String FROM_BACKUP = "--backup state.backup --accept-old-state";
 
     private final List<Integer> mounted = new ArrayList<>();
     private Site site;
@@ -71,19 +71,16 @@ final class RecoveryIT {
                         REINSTALLED,
                         REINSTALLED_OPEN,
                         LOST_MAJORITY,
-                        SEVERAL_NODES,
                         SYSTEM_DISKS,
                         LAST_COPY,
-                        NO_BACKUP,
-                        NO_REPLICA,
                         HELD,
-                        FORMER_VOTER,
-                        NEWER_DATA,
+                        Site.WIPE,
                         RestoredImageIT.KEEP_NODE,
                         RestoredImageIT.KEEP_CLUSTER);
     }
 
     @Test
+    @Tag("needs.curl")
     void votersOfASecureClusterRejoinWithAndWithoutTheirDisks() throws Exception {
         site.found(true);
         byte[] db = site.create("db", 32, "--encrypted");
@@ -92,23 +89,26 @@ final class RecoveryIT {
         site.kill(3);
         site.erase(3, "metadata");
         site.write("db", db);
-        assertThat(site.refusal(3)).contains("ashlar node rejoin");
+        assertThat(site.standby(3)).contains("has no Raft log", "ashlar node rejoin");
         site.follow(LOST_LOG);
         site.awaitHealthy();
         assertThat(site.run(3, "ashlar node rejoin").errors()).contains("is running");
 
-        String device = deviceOf(2);
+        String device = site.deviceOf(2);
         site.kill(2);
         site.erase(2, "metadata", "etc");
         site.write("db", db);
         site.follow(REINSTALLED, 2);
         site.awaitHealthy();
-        assertThat(deviceOf(2)).isEqualTo(device);
+        assertThat(site.deviceOf(2)).isEqualTo(device);
 
         site.kill(3);
         site.erase(3, "metadata", "etc", "disk");
-        site.follow(REINSTALLED);
+        assertThatThrownBy(() -> site.follow(REINSTALLED)).hasMessageContaining("--new-disks");
+        assertThat(site.machines.file(3, "disk")).isEmptyDirectory();
+        site.follow(REINSTALLED, "--data", "--new-disks --data");
         site.awaitHealthy();
+        assertTokenTakesNoStep();
 
         // The two that have rejoined are a majority, and have all the data.
         site.kill(1);
@@ -117,38 +117,72 @@ final class RecoveryIT {
         site.verify("db", db);
     }
 
-    private String deviceOf(int node) throws IOException {
-        return Files.readString(site.machines.file(node, "disk/ashlar-device"));
+    /** With a node's certificate, this step would stop node 1. */
+    private void assertTokenTakesNoStep() throws Exception {
+        String token =
+                site.machines
+                        .json(1, "token", "create", "alice", "--role=admin")
+                        .path("secret")
+                        .asString();
+        String step =
+                """
+                {"step": "inventory", "cluster": "%s", "run": "%s", "stopCluster": true}\
+                """
+                        .formatted(
+                                site.get("/v1/status").path("cluster").asString(), new UUID(0, 1));
+        String curl =
+                "curl -sS --noproxy '*' --cacert etc/tls/ca.crt -w '%%{http_code}' -H 'Authorization: Bearer %s'"
+                        + " -H 'Content-Type: application/json' -d '%s' https://%s/v1/local/recovery";
+        assertThat(
+                        site.run(1, curl.formatted(token, step, site.machines.api(1)))
+                                .orThrow()
+                                .output())
+                .contains("only a node may send this")
+                .endsWith("403");
+        assertThat(site.machines.log(1)).doesNotContain("is in standby");
     }
 
     @Test
-    void oneSurvivorBecomesAClusterAgainAndFormerVotersAreRefused() throws Exception {
+    void oneSurvivorBecomesAClusterAgainAndFormerVotersRejoinIt() throws Exception {
         site.found(false);
         byte[] db = site.create("db", 32);
         site.write("db", db);
         site.machines.asRoot(1, "snapshot", "create", "db", "monday").orThrow();
         site.write("db", db);
-        assertThat(site.run(1, "ashlar recovery start --yes").errors())
-                .contains("in use by another process");
+        assertThat(site.refusedRecovery("")).contains("has a Raft leader", "--stop-cluster");
         site.kill(2, 3);
 
+        // It is killed while it waits for the missing nodes.
+        Process interrupted = site.spawn(1, "ashlar recovery start --yes");
+        try {
+            Waiting.until(
+                    "node 1 has stopped for the recovery",
+                    Machines.TIMEOUT,
+                    () -> site.standbyReason(1).orElse("").contains("repeat it"));
+        } finally {
+            Program.end(interrupted);
+        }
         assertThat(site.follow(LOST_MAJORITY))
                 .contains(
                         "the Raft log of node 1",
                         "64 of 64",
-                        "only nodes 2, 3",
+                        "Lost: node 2",
+                        "Lost: node 3",
                         "Volumes served at once: 1 of 1");
         site.verify("db", db);
-        assertThat(site.refusal(2)).contains("was recovered", "ashlar node rejoin");
 
-        // Node 3 has not heard of it, and node 2 must remember it.
+        // Node 3 halts when it hears of the recovery, and then forms no majority with node 2.
         site.kill(1);
         site.start(3);
-        assertThat(site.refusal(2)).contains("was recovered", "ashlar node rejoin");
         site.start(1);
-        assertThat(site.awaitExit(3)).contains("was recovered", "ashlar node rejoin");
-
-        site.follow(FORMER_VOTER);
+        assertThat(site.awaitExit(3)).contains("was recovered");
+        site.kill(1);
+        site.start(2);
+        assertThat(site.standby(3)).contains("was recovered", "finds no leader");
+        site.start(1);
+        assertThat(site.awaitExit(2)).contains("was recovered");
+        site.start(2);
+        site.wipe(2, 3);
         site.awaitHealthy();
         site.write("db", db);
 
@@ -156,6 +190,16 @@ final class RecoveryIT {
         site.erase(3, "metadata", "etc");
         site.follow(REINSTALLED_OPEN);
         site.awaitHealthy();
+
+        // The empty directory may be the mount point of the node's only disk.
+        site.kill(3);
+        site.erase(3, "metadata", "disk");
+        site.follow(LOST_LOG);
+        site.awaitCondition("DEVICE_FAILED");
+        assertThat(site.machines.file(3, "disk")).isEmptyDirectory();
+        site.follow(LOST_LOG, "node rejoin", "node rejoin --new-disks");
+        site.awaitHealthy();
+
         site.kill(1);
         site.verify("db", db);
         assertThat(site.machines.json(2, "snapshot", "list", "db")).hasSize(1);
@@ -182,14 +226,11 @@ final class RecoveryIT {
         byte[] unknown = site.create("unknown", 16);
         site.write("unknown", unknown);
         site.kill(2, 3);
-        for (int node = 1; node <= 3; node++) {
-            site.erase(node, "metadata", "disk/control-state");
-        }
+        startWithoutAState();
 
-        assertThat(site.run(1, "ashlar recovery start --yes").errors())
-                .contains("neither a Raft log nor a state export");
-        surveyWithoutAState();
-        assertThat(site.follow(NO_BACKUP))
+        assertThat(site.refusedRecovery("")).contains("neither a Raft log nor a state export");
+        assertThat(site.refusedRecovery("--backup state.backup")).contains("--accept-old-state");
+        assertThat(site.recover(FROM_BACKUP))
                 .contains(
                         "the supplied state export",
                         "Volume db is held",
@@ -223,28 +264,32 @@ final class RecoveryIT {
         site.follow(BACKUPS);
         encode();
         site.kill(1, 2, 3);
-        for (int node = 1; node <= 3; node++) {
-            site.erase(node, "metadata", "disk/control-state");
-        }
-        surveyWithoutAState();
-        site.follow(NO_BACKUP);
+        startWithoutAState();
+        site.recover(FROM_BACKUP);
         site.awaitHealthy();
         site.follow(HELD);
         site.verify("db", db);
 
         encode();
+        site.create("empty", 16);
         site.kill(2, 3);
         site.erase(3, "metadata", "etc", "disk");
-        site.follow(LOST_MAJORITY);
-        site.run(2, "ashlar node rejoin").orThrow();
-        site.start(2);
+        assertThat(site.refusedRecovery("--lost 2,3").lines())
+                .anyMatch(line -> line.contains("volume db: encoded blocks"))
+                .anyMatch(line -> line.endsWith("--accept-loss db"))
+                .noneMatch(line -> line.contains("volume empty"));
+
+        site.erase(2, "metadata");
+        site.standby(2);
+        assertThat(site.recover("--lost 3")).doesNotContain("encoded blocks");
         site.verify("db", db);
     }
 
-    /** The refusal that leads a reader to {@link #NO_BACKUP}. */
-    private void surveyWithoutAState() {
-        assertThatThrownBy(() -> site.follow(SEVERAL_NODES))
-                .hasMessageContaining("neither a Raft log nor a state export");
+    private void startWithoutAState() throws Exception {
+        for (int node = 1; node <= 3; node++) {
+            site.erase(node, "metadata", "disk/control-state");
+        }
+        site.launch(1, 2, 3);
     }
 
     private void encode() throws Exception {
@@ -286,9 +331,9 @@ final class RecoveryIT {
         site.erase(1, "metadata");
         site.erase(2, "metadata");
         Files.createFile(site.machines.file(1, "metadata/bootstrap"));
-        assertThat(site.refusal(1)).contains("belong to an existing cluster");
-        assertThat(site.run(1, "ashlar recovery start --yes").errors()).contains("running: node 3");
-        site.follow(SEVERAL_NODES);
+        assertThat(site.standby(1)).contains("has no Raft log", "ashlar recovery start");
+        site.standby(2);
+        assertThat(site.recover("")).contains("the Raft log of node 3", "Surveyed: nodes 1, 2, 3");
         site.awaitHealthy();
         site.verify("db", db);
     }
@@ -368,7 +413,7 @@ final class RecoveryIT {
     }
 
     @Test
-    void aRecoveryWithoutTheSurveysCanBeRepeatedWithThem() throws Exception {
+    void aRecoveryThatLeftOutNodesCanBeRepeatedFromTheirSide() throws Exception {
         site.found(false);
         byte[] db = site.create("db", 16);
         site.write("db", db);
@@ -377,13 +422,32 @@ final class RecoveryIT {
         site.write("later", later);
         site.write("db", db);
         site.kill(2, 3);
+        List<String> late = List.of(site.diskContents(2), site.diskContents(3));
 
+        site.start(1);
         site.follow(LOST_MAJORITY);
-        site.run(2, "ashlar node rejoin").orThrow();
-        assertThat(site.refusal(2)).contains("newer data");
+        site.start(2, 3);
+        site.awaitForeign(2);
+        site.awaitForeign(3);
+        assertThat(site.awaitCondition("DEVICE_FOREIGN").path("message").asString())
+                .contains("later");
+        assertThat(site.refusedRecovery("--stop-cluster")).contains("several histories", "--keep");
+        site.awaitLeader();
+        assertThat(List.of(site.diskContents(2), site.diskContents(3))).isEqualTo(late);
 
-        assertThat(site.follow(SEVERAL_NODES))
-                .contains("is abandoned", "Volumes served at once: 2 of 2");
+        // It fails at its last step, after nodes 1 and 3 have stamped their devices.
+        Path obstacle = site.machines.file(2, "metadata/recovered-state");
+        Files.createDirectories(obstacle.resolve("full"));
+        assertThatThrownBy(() -> site.follow(RestoredImageIT.KEEP_NODE))
+                .hasMessageContaining("cannot be written");
+        Site.delete(obstacle);
+        site.kill(1, 2, 3);
+        site.launch(1, 2, 3);
+        assertThat(site.standbyReason(3).orElseThrow()).contains("repeat 'ashlar recovery start'");
+
+        assertThat(site.follow(RestoredImageIT.KEEP_NODE))
+                .contains("Foreign, and left unchanged: node 1", "Volumes served at once: 2 of 2");
+        site.wipe(1);
         site.awaitHealthy();
         site.kill(2);
         site.verify("later", later);
@@ -391,31 +455,34 @@ final class RecoveryIT {
     }
 
     @Test
-    void newerDataOnADiskThatWasUnmountedDuringTheRejoinIsNotOverwritten() throws Exception {
+    void newerDataOnADiskThatWasUnmountedDuringTheRecoveryIsNotOverwritten() throws Exception {
         site.found(false);
         byte[] db = site.create("db", 16);
         byte[] old = stopAllWithNode1Stale(db);
-        site.follow(LOST_MAJORITY);
+        String device = site.deviceOf(2);
+        String late = site.diskContents(2);
         site.run(2, "mv disk unmounted && mkdir disk").orThrow();
+        site.start(1, 2);
+        site.awaitLeader();
 
-        site.run(2, "ashlar node rejoin").orThrow();
-        assertThat(site.refusal(2)).contains("may have newer data", "mount its disk");
+        assertThat(site.refusedRecovery("--stop-cluster --lost 3"))
+                .contains("device " + device + " of node 2", "--lost " + device);
+        String options = "--stop-cluster --lost 3," + device;
+        assertThat(site.refusedRecovery(options)).contains("--accept-loss db");
 
         // The operator gives the disk up, and mounts it later after all.
-        site.run(2, "ashlar node rejoin --discard-newer-data").orThrow();
-        site.start(2);
-        Waiting.until(
-                "node 2 has rejoined",
-                Duration.ofMinutes(2),
-                () -> Files.notExists(site.machines.file(2, "metadata/rejoin")));
+        site.recover(options + " --accept-loss db");
+        site.follow(HELD);
         site.awaitCondition("DEVICE_FAILED");
         site.kill(2);
-        site.run(2, "rm -r disk && mv unmounted disk").orThrow();
-        assertThat(site.refusal(2)).contains("has newer data", "--discard-newer-data");
+        site.run(2, "rmdir disk && mv unmounted disk").orThrow();
+        site.start(2);
+        site.awaitForeign(2);
+        site.verify("db", old);
+        assertThat(site.diskContents(2)).isEqualTo(late);
 
-        site.follow(RestoredImageIT.KEEP_CLUSTER);
-        site.run(3, "ashlar node rejoin --discard-newer-data").orThrow();
         site.start(3);
+        site.wipe(2, 3);
         site.awaitHealthy();
         site.kill(2);
         site.start(2);
@@ -432,16 +499,20 @@ final class RecoveryIT {
 
         // Node 1 has the state in which it is no member, but not the data.
         site.run(1, "cp ../machine2/disk/control-state/*.backup disk/control-state").orThrow();
-        assertThat(site.run(1, "ashlar recovery start --yes").errors())
-                .contains("up-to-date replica", "--accept-data-loss");
-        assertThat(site.follow(NO_REPLICA)).contains("Volume db is held", "may be old or zeros");
+        site.launch(1);
+        assertThat(site.refusedRecovery("--lost 2,3"))
+                .contains("volume db: writes that no surveyed replica has", "--accept-loss db");
+        assertThat(site.recover("--lost 2,3 --accept-loss db"))
+                .contains("Volume db is held", "may be old or zeros");
         assertThat(site.isServed("db")).isFalse();
         site.follow(HELD);
         site.verify("db", old);
 
-        site.run(2, "ashlar node rejoin").orThrow();
-        assertThat(site.refusal(2)).contains("newer data", "--discard-newer-data");
-        site.follow(NEWER_DATA);
+        site.start(2, 3);
+        site.awaitForeign(2);
+        site.awaitForeign(3);
+        site.follow(RestoredImageIT.KEEP_NODE);
+        site.wipe(1);
         site.awaitHealthy();
         site.verify("db", db);
         site.kill(2);

@@ -52,28 +52,33 @@ final class RestoredImageIT {
         site.kill(2, 3);
 
         // Only the witness knows that node 1 is stale.
-        assertThat(site.run(1, "ashlar recovery start --yes").errors())
-                .contains("the witness, node 3", "--accept-data-loss");
-        site.run(3, "ashlar recovery survey ../machine1/witness.survey").orThrow();
-        assertThat(site.run(1, "ashlar recovery start --yes --survey witness.survey").errors())
-                .contains("up-to-date replica");
+        takeImage(1, "metadata");
+        takeImage(1, "disk");
+        site.start(1);
+        assertThat(site.refusedRecovery("--lost 2,3")).contains("--accept-loss db");
+        site.start(3);
+        site.awaitLeader();
+        assertThat(site.refusedRecovery("--stop-cluster --lost 2"))
+                .contains("Surveyed: nodes 1, 3", "--accept-loss db")
+                .doesNotContain("64 of 64");
+        site.kill(1, 3);
+        restore(1, "metadata");
+        restore(1, "disk");
 
         restore(3, "metadata");
         site.start(1, 3);
         site.verify("db", old);
         site.write("db", old);
-        String refusal = site.refusal(2);
-        // If no peer answered in time, it has halted at the first state of the other history.
-        assertThat(
-                        refusal.contains("then prints the cause and the remedy")
-                                ? site.refusal(2)
-                                : refusal)
-                .contains("newer data", "Nothing was changed");
+        assertThat(site.standbyAfterRestart(2)).contains("newer data", "--keep 2");
         JsonNode condition = site.awaitCondition("NEWER_DATA_KEPT");
         assertThat(condition.path("severity").asString()).isEqualTo("CRITICAL");
         assertThat(condition.path("message").asString()).contains("node 2");
 
-        site.follow(KEEP_NODE);
+        assertThat(site.refusedRecovery("--stop-cluster")).contains("several histories", "--keep");
+        assertThat(site.refusedRecovery("--stop-cluster --keep 2")).contains("--accept-loss db");
+        site.follow(KEEP_NODE, "--keep 2", "--keep 2 --accept-loss db");
+        site.follow(RecoveryIT.HELD);
+        site.wipe(1);
         site.awaitHealthy();
         site.verify("db", db);
         site.kill(2);
@@ -88,10 +93,9 @@ final class RestoredImageIT {
         site.kill(3);
         restore(3, "metadata");
 
-        assertThat(site.refusal(3)).contains("restored from an earlier image", "must not vote");
+        assertThat(site.standby(3)).contains("restored from an earlier image", "finds no leader");
 
         site.start(2);
-        site.start(3);
         site.awaitHealthy();
         site.verify("db", db);
     }

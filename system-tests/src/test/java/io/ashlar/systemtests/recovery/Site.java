@@ -30,6 +30,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -41,6 +42,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class Site {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
     private static final Pattern LINE = Pattern.compile(" {4,}(\\S.*?)\\s+# on nodes? ([0-9, ]+)");
+    private static final Pattern DEVICE = Pattern.compile("device (\\S+)");
     private static final String NETWORK = "127.77.39.";
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -57,7 +59,7 @@ final class Site {
                 case "$1 $2 $3" in
                     "node rejoin --token" | "node rejoin --from" | "node join --token")
                         set -- "$@" --config=etc/node.yaml --metadata=metadata --port-offset="$OFFSET" ;;
-                    "node rejoin "* | "node enroll "* | "cluster secure "* | "recovery survey "* | "recovery start "*)
+                    "node rejoin "* | "node enroll "* | "cluster secure "* | "recovery start "*)
                         set -- "$@" --config=etc/node.yaml ;;
                     *) set -- "$@" --local=etc/node.yaml ;;
                 esac
@@ -65,6 +67,8 @@ final class Site {
             }
             scp() { cp "$@"; }
             """;
+
+    static final String WIPE = "Wipe foreign devices";
 
     /** What a procedure tells its reader to wait for. */
     interface Wait {
@@ -134,16 +138,79 @@ final class Site {
         }
     }
 
-    /** Starts a node that must exit; returns why it did. */
-    String refusal(int node) throws Exception {
-        machines.launch(node);
-        return awaitExit(node);
+    /** Starts nodes as their service does: each is then up or in standby. */
+    void launch(int... nodes) throws Exception {
+        Map<Integer, Long> before = new TreeMap<>();
+        Map<Integer, Process> processes = new TreeMap<>();
+        for (int node : nodes) {
+            before.put(node, starts(node));
+            processes.put(node, machines.launch(node));
+            running.add(node);
+        }
+        for (int node : nodes) {
+            Waiting.until(
+                    "node " + node + " has started",
+                    Machines.TIMEOUT,
+                    () -> {
+                        assertThat(processes.get(node).isAlive()).as(errors(node)).isTrue();
+                        return starts(node) > before.get(node)
+                                && get(node, "/v1/health").has("conditions");
+                    },
+                    () -> machines.log(node));
+        }
+    }
+
+    private long starts(int node) throws IOException {
+        return machines.count(node, " is up") + machines.count(node, " is in standby");
+    }
+
+    /** Starts a node that must stay in standby; returns the reason that its health gives. */
+    String standby(int node) throws Exception {
+        launch(node);
+        return standbyReason(node).orElseThrow();
+    }
+
+    /** The same for a node that may halt first, if its peers have not answered in time. */
+    String standbyAfterRestart(int node) throws Exception {
+        Process process = machines.launch(node);
+        running.add(node);
+        Waiting.until(
+                "node " + node + " halts or is in standby",
+                Machines.TIMEOUT,
+                () -> !process.isAlive() || standbyReason(node).isPresent(),
+                () -> machines.log(node));
+        if (process.isAlive()) {
+            return standbyReason(node).orElseThrow();
+        }
+        assertThat(awaitExit(node)).contains("restart this node");
+        return standby(node);
+    }
+
+    Optional<String> standbyReason(int node) throws Exception {
+        return condition(node, "NODE_STANDBY", node).map(each -> each.path("message").asString());
     }
 
     String awaitExit(int node) throws Exception {
         assertThat(machines.awaitExit(node)).as("the exit code of node %s", node).isEqualTo(1);
         running.remove(node);
+        return errors(node);
+    }
+
+    private String errors(int node) throws IOException {
         return Files.readString(machines.file(node, "errors"));
+    }
+
+    /** The checksum of each file on a node's disk, and the names of all other entries. */
+    String diskContents(int node) throws Exception {
+        return run(node, "find disk -type f -exec sha256sum {} + -o -print | sort")
+                .orThrow()
+                .output();
+    }
+
+    String deviceOf(int node) throws IOException {
+        Matcher id = DEVICE.matcher(Files.readString(machines.file(node, "disk/ashlar-device")));
+        assertThat(id.find()).isTrue();
+        return id.group(1);
     }
 
     /** Leaves empty directories. */
@@ -195,12 +262,44 @@ final class Site {
         return condition(code).orElseThrow();
     }
 
+    /** Waits until a node has rejoined, and the cluster's health names its foreign device. */
+    void awaitForeign(int node) throws Exception {
+        Waiting.until(
+                "health names a foreign device of node " + node,
+                Machines.TIMEOUT,
+                () ->
+                        Files.notExists(machines.file(node, "metadata/superseded"))
+                                && condition(anyNode(), "DEVICE_FOREIGN", node).isPresent(),
+                () -> machines.asRoot(anyNode(), "status").output() + machines.log(node));
+    }
+
     private Optional<JsonNode> condition(String code) throws Exception {
-        return get(anyNode(), "/v1/health")
+        return conditions(anyNode(), code).findFirst();
+    }
+
+    private Optional<JsonNode> condition(int respondent, String code, int subject)
+            throws Exception {
+        return conditions(respondent, code)
+                .filter(each -> each.path("message").asString().contains("node " + subject))
+                .findFirst();
+    }
+
+    private Stream<JsonNode> conditions(int respondent, String code) throws Exception {
+        return get(respondent, "/v1/health")
                 .path("conditions")
                 .valueStream()
-                .filter(each -> each.path("code").asString().equals(code))
-                .findFirst();
+                .filter(each -> each.path("code").asString().equals(code));
+    }
+
+    /** Waits until every running node is in touch with a leader. */
+    void awaitLeader() throws Exception {
+        for (int node : running) {
+            Waiting.until(
+                    "node " + node + " has a leader",
+                    Machines.TIMEOUT,
+                    () -> get(node, "/v1/status").path("inTouch").asBoolean(false),
+                    () -> machines.log(node));
+        }
     }
 
     JsonNode get(String path) throws Exception {
@@ -245,21 +344,50 @@ final class Site {
 
     /** The same with another server in the place of node 3. */
     String follow(String heading, int third) throws Exception {
-        return follow(heading, third, Map.of());
+        return follow(heading, third, Map.of(), UnaryOperator.identity());
     }
 
     /** The same with waits, by the command that they precede. */
     String follow(String heading, Map<String, Wait> waits) throws Exception {
-        return follow(heading, 3, waits);
+        return follow(heading, 3, waits, UnaryOperator.identity());
     }
 
-    private String follow(String heading, int third, Map<String, Wait> waits) throws Exception {
+    /** The same with another text in the place of one, such as a further option. */
+    String follow(String heading, String printed, String typed) throws Exception {
+        assertThat(commands(heading)).anyMatch(line -> line.group(1).contains(printed));
+        return follow(heading, 3, Map.of(), command -> command.replace(printed, typed));
+    }
+
+    /** Wipes the foreign devices of these nodes, once health names them. */
+    void wipe(int... nodes) throws Exception {
+        for (int node : nodes) {
+            awaitForeign(node);
+            follow(WIPE, "replace 2", "replace " + node);
+        }
+    }
+
+    /** Recovers on node 1; returns the report. */
+    String recover(String options) throws Exception {
+        return confirmed(1, "ashlar recovery start --yes " + options);
+    }
+
+    /** Returns the report and the error of a recovery on node 1 that must be refused. */
+    String refusedRecovery(String options) throws Exception {
+        Program.Result result = run(1, "ashlar recovery start --yes " + options);
+        System.out.println(result.output() + result.errors());
+        assertThat(result.exitCode()).as(result.output()).isEqualTo(1);
+        return result.output() + result.errors();
+    }
+
+    private String follow(
+            String heading, int third, Map<String, Wait> waits, UnaryOperator<String> edit)
+            throws Exception {
         List<Matcher> lines = commands(heading);
         assertThat(lines).extracting(line -> line.group(1)).containsAll(waits.keySet());
         StringBuilder output = new StringBuilder();
         for (Matcher line : lines) {
             waits.getOrDefault(line.group(1), () -> {}).run();
-            String command = line.group(1).replace("192.0.2.3", "192.0.2." + third);
+            String command = edit.apply(line.group(1)).replace("192.0.2.3", "192.0.2." + third);
             int[] nodes =
                     Stream.of(line.group(2).split(", "))
                             .mapToInt(Integer::parseInt)
@@ -269,7 +397,9 @@ final class Site {
                 machines.stop(IntStream.of(nodes).filter(node -> running.remove(node)).toArray());
             } else if (command.matches(
                     "(systemctl daemon-reload && )?systemctl (start|enable --now) ashlar")) {
-                start(nodes);
+                launch(nodes);
+            } else if (command.startsWith("ashlar recovery start")) {
+                output.append(confirmed(nodes[0], command + " --yes"));
             } else {
                 for (int node : nodes) {
                     output.append(confirmed(node, command));
@@ -290,29 +420,46 @@ final class Site {
         } else {
             System.out.print("node " + node + "$ " + command + "\n" + output);
         }
+        if (command.startsWith("ashlar recovery start")) {
+            awaitLeader();
+        }
         return output;
     }
 
     /** Runs a command as root on a server. */
     Program.Result run(int node, String command) throws Exception {
+        return Program.run(Machines.TIMEOUT, environment(node), shell(node, command));
+    }
+
+    /** The same without waiting; the caller ends it. */
+    Process spawn(int node, String command) throws IOException {
+        return Program.start(
+                environment(node),
+                shell(node, command),
+                machines.file(node, "command.output"),
+                machines.file(node, "command.errors"));
+    }
+
+    private List<String> shell(int node, String command) throws IOException {
         Files.createDirectories(machines.file(node, "disk"));
         String local =
                 command.replaceAll("192\\.0\\.2\\.(\\d):/etc/ashlar", "../machine$1/etc")
-                        .replaceAll("192\\.0\\.2\\.(\\d):", "../machine$1/")
                         .replace("192.0.2.", NETWORK)
                         .replace("/etc/ashlar", "etc")
                         .replace("/var/lib/ashlar", "metadata")
                         .replace("/srv/ashlar/disk1", "disk")
                         .replace("/srv/ashlar/index", machines.file(node, "index").toString())
                         .replace("TOKEN", token);
-        Map<String, String> environment =
-                Map.of(
-                        "ASHLAR", HOME + "/bin/ashlar",
-                        "ASHLAR_NO_BUILD", "1",
-                        "XDG_CONFIG_HOME", root.resolve("user").toString(),
-                        "MACHINE", machines.file(node, "").toString(),
-                        "OFFSET", Integer.toString(machines.port(node, 0).getPort()));
-        return Program.run(Machines.TIMEOUT, environment, List.of("sh", "-c", SHELL + local));
+        return List.of("sh", "-c", SHELL + local);
+    }
+
+    private Map<String, String> environment(int node) {
+        return Map.of(
+                "ASHLAR", HOME + "/bin/ashlar",
+                "ASHLAR_NO_BUILD", "1",
+                "XDG_CONFIG_HOME", root.resolve("user").toString(),
+                "MACHINE", machines.file(node, "").toString(),
+                "OFFSET", Integer.toString(machines.port(node, 0).getPort()));
     }
 
     private List<Matcher> commands(String heading) throws IOException {

@@ -51,7 +51,7 @@ public final class Machines {
         return new InetSocketAddress(ip(node), standard + OFFSET);
     }
 
-    String api(int node) {
+    public String api(int node) {
         return ip(node) + ":" + port(node, 7480).getPort();
     }
 
@@ -229,7 +229,7 @@ public final class Machines {
         return Files.exists(log) ? Files.readString(log) : "";
     }
 
-    long count(int node, String text) throws IOException {
+    public long count(int node, String text) throws IOException {
         return log(node).lines().filter(line -> line.contains(text)).count();
     }
 
