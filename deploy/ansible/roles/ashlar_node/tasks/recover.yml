@@ -18,6 +18,7 @@
     path: /etc/ashlar/node.yaml
   register: ashlar_node_file
   ignore_unreachable: true
+  any_errors_fatal: false
   when: ashlar_node_id | string not in ashlar_node_lost
 
 - name: Check that a server answers
