@@ -15,10 +15,12 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.data.DeviceClass;
+import io.ashlar.common.files.DataDirectory;
 import io.ashlar.common.files.MountTable;
 import io.ashlar.common.time.BootTimeClock;
 import io.ashlar.control.core.LocalDevice;
 import io.ashlar.metadata.cluster.Compression;
+import io.ashlar.metadata.recovery.Stamp;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.NodeLayout;
 import io.ashlar.node.configuration.Security;
@@ -34,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -49,6 +52,7 @@ class DeviceSetTest {
     private final RandomSource random = RandomSource.seeded(1);
     private NodeConfiguration configuration;
     private NodeDirectory directory;
+    private Admission admission = Admission.NEW_CLUSTER;
 
     @BeforeEach
     void prepare() throws IOException {
@@ -101,7 +105,26 @@ class DeviceSetTest {
         directory.close();
     }
 
-    private Admission admission = Admission.NEW_CLUSTER;
+    @Test
+    void aFormerNodeWithoutItsListFormatsOnlyAConfirmedDirectory() throws IOException {
+        configure("one");
+        admission = new Admission(OptionalLong.of(7), Map.of(), true);
+        for (int start = 0; start < 2; start++) {
+            try (DeviceSet devices = open()) {
+                assertThat(devices.all())
+                        .singleElement()
+                        .satisfies(device ->
+                                assertThat(device.failure().orElseThrow()).contains("is empty"));
+            }
+            assertThat(home.resolve("one")).isEmptyDirectory();
+        }
+
+        Files.createFile(home.resolve("one").resolve(DataDirectory.NEW_DISK_MARKER));
+        try (DeviceSet devices = open()) {
+            assertThat(devices.working()).hasSize(1);
+        }
+        assertThat(new StampFile(home.resolve("one")).read()).contains(Stamp.of(7));
+    }
 
     private DeviceSet open() {
         return DeviceSet.open(

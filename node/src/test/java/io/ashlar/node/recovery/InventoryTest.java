@@ -1,0 +1,128 @@
+package io.ashlar.node.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.api.Schemas;
+import io.ashlar.chunkstore.IndexLink;
+import io.ashlar.common.files.DataDirectory;
+import io.ashlar.metadata.ControlPlaneRepair;
+import io.ashlar.metadata.MetadataConfig;
+import io.ashlar.metadata.cluster.Timeline;
+import io.ashlar.metadata.recovery.Branch;
+import io.ashlar.metadata.recovery.Inventory;
+import io.ashlar.metadata.recovery.SurveyCodec;
+import io.ashlar.node.configuration.ConfigurationFile;
+import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.identity.NodeDirectory;
+import io.ashlar.testsupport.FakeMetadata;
+import io.ashlar.testsupport.Fixtures;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a node with two data disks and an empty metadata directory tells a recovery. */
+final class InventoryTest {
+    @TempDir private Path root;
+
+    private final FakeMetadata metadata = new FakeMetadata();
+    private NodeConfiguration configuration;
+
+    @BeforeEach
+    void createNode() throws IOException {
+        try (OneNode node = new OneNode(root, metadata, 2)) {
+            configuration = node.configuration;
+        }
+    }
+
+    @Test
+    void aDeviceWhoseIndexDiskIsLostIsAbsent() throws IOException {
+        Files.createSymbolicLink(
+                root.resolve("disk1").resolve(IndexLink.NAME), root.resolve("ssd/index"));
+
+        assertThat(inventory(configuration).devices())
+                .extracting(Inventory.Device::condition)
+                .containsExactly(Inventory.Condition.USABLE, Inventory.Condition.ABSENT);
+    }
+
+    @Test
+    void aDamagedStampBelongsToNoGeneration() throws IOException {
+        Files.writeString(root.resolve("disk1").resolve(DataDirectory.STAMP_FILE), "\0\0");
+
+        assertThat(inventory(configuration).usable().map(new Branch(0, Timeline.NONE)::includes))
+                .containsExactly(true, false);
+    }
+
+    @Test
+    void theConfigurationOfAnotherNodeDoesNotClaimTheMetadataDirectory() throws IOException {
+        String yaml = Files.readString(root.resolve("node.yaml")).replace("node: 1", "node: 2");
+        NodeConfiguration other =
+                ConfigurationFile.read(Files.writeString(root.resolve("other.yaml"), yaml));
+
+        assertThatThrownBy(() -> inventory(other))
+                .hasMessageContainingAll("belongs to", "node.yaml");
+        assertThat(inventory(configuration).usable()).hasSize(2);
+    }
+
+    @Test
+    void aWitnessThatMustRejoinHasNoLog() throws IOException {
+        String text =
+                """
+                cluster: %s
+                node: 3
+                witness: true
+                addresses: {data: '127.0.0.1:2', liveness: '127.0.0.1:3', raft: '127.0.0.1:4', api: '127.0.0.1:5'}
+                voters: [{node: 3, raft: '127.0.0.1:4'}]
+                metadataDirectory: witness
+                """
+                        .formatted(Fixtures.CLUSTER);
+        var files = new MetadataFiles(Files.createDirectory(root.resolve("witness")));
+        NodeConfiguration witness =
+                ConfigurationFile.read(Files.writeString(root.resolve("witness.yaml"), text));
+        new ControlPlaneRepair(configOf(witness), List.of()).createLog(metadata.state().at(100));
+        assertThat(inventory(witness).log()).isPresent();
+
+        Files.writeString(files.rejoinMarker(), "went-back");
+        assertThat(inventory(witness).log()).isEmpty();
+    }
+
+    private static Inventory inventory(NodeConfiguration node) {
+        try (NodeDirectory directory = node.openDirectory()) {
+            var steps =
+                    new RecoverySteps(
+                            node,
+                            () -> new ControlPlaneStart(node, directory, configOf(node)),
+                            _ -> {
+                                throw new AssertionError("an inventory opens no device");
+                            },
+                            System::nanoTime);
+            return SurveyCodec.readInventory(
+                    steps.take(
+                            Schemas.RecoveryStep.builder()
+                                    .step("inventory")
+                                    .cluster(node.cluster())
+                                    .run(new UUID(1, 1))
+                                    .build()));
+        }
+    }
+
+    private static MetadataConfig configOf(NodeConfiguration node) {
+        return new MetadataConfig(
+                node.node(),
+                node.cluster(),
+                new MetadataFiles(node.metadataDirectory()).raft(),
+                node.addresses().raft().toString(),
+                List.of(),
+                false,
+                new UUID(1, 1),
+                MetadataConfig.Timing.DEFAULT,
+                _ -> {},
+                Optional.empty());
+    }
+}
