@@ -3951,7 +3951,8 @@ components:
         stopCluster: {type: [boolean, 'null'], description: Whether the node stops although it has a leader}
         devices: {type: [array, 'null'], items: {type: string, format: uuid}, description: All that take part}
         generation: {type: [integer, 'null'], format: int64}
-        founder: {$ref: '#/components/schemas/RaftMember'}
+        founder: {type: [integer, 'null'], description: The node that begins the generation}
+        founderRaft: {type: [string, 'null'], description: Its Raft address}
     RecoveryReply:
       x-ashlar-secret: true
       type: object

@@ -180,7 +180,7 @@ class ModuleBoundariesTest {
                 .resideOutsideOfPackage("io.ashlar..legacy..")
                 .and()
                 .haveNameNotMatching(
-                        ".*\\.(EntryCodec|SnapshotCodec|StateExportCodec|ControlStateMachine|RecoveryPlan|RocksDevice|DeviceFormat|History|TokenOperations)")
+                        ".*\\.(EntryCodec|SnapshotCodec|ControlStateMachine|RecoveryPlan|RocksDevice|DeviceFormat|History|TokenOperations)")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.ashlar..legacy..")

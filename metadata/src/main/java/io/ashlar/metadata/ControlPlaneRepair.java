@@ -21,6 +21,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -90,7 +91,16 @@ public final class ControlPlaneRepair {
 
     /** The timeline that this node has acted on. */
     public Timeline storedTimeline() {
-        return new HistoryFile(config.directory()).stored();
+        return timelineIn(config.directory());
+    }
+
+    /** Has no segments if none is stored in the directory. */
+    public static Timeline timelineIn(Path directory) {
+        return new HistoryFile(directory).stored();
+    }
+
+    public static void storeTimeline(Path directory, Timeline timeline) throws IOException {
+        new HistoryFile(directory).advance(timeline, true);
     }
 
     /**

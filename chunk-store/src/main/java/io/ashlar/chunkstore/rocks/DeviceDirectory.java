@@ -132,6 +132,7 @@ public final class DeviceDirectory {
                             SYNCED,
                             FlushStamp.FILE,
                             DataDirectory.STAMP_FILE,
+                            DataDirectory.NEW_DISK_MARKER,
                             BACKUPS)) {
                 if (Files.exists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
                     Files.move(

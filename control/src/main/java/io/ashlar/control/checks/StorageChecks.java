@@ -59,7 +59,7 @@ record StorageChecks(ClusterSurvey survey, Raised raised) {
             raised.add(
                     HealthCode.DEVICE_FOREIGN,
                     subject,
-                    name + " in " + device.directory() + " is not used: " + device.failure(),
+                    name + " is not used: " + device.failure(),
                     "it may have newer data than the cluster: to keep that, see docs/recovery.md; to delete it, run 'ashlar device replace %s --wipe'"
                             .formatted(node));
         } else if (device.failure() != null) {

@@ -206,7 +206,7 @@ public record ClusterOperations(
                         || control.isInTouch()
                         || !stored.isInitialized()
                         || view.index() > stored.index();
-        ControlState state = isLoaded ? view : stored;
+        ControlState state = isLoaded ? view : withThisProcess(stored);
         ClusterSurvey survey = survey(state);
         Map<NodeId, Schemas.Local> answers = survey.answers();
         ClusterViews views = new ClusterViews(state, answers, raft.voters(), survey.heard());
@@ -250,6 +250,12 @@ public record ClusterOperations(
                 report.status(),
                 HealthChecks.codes(report),
                 ClusterViews.nameOf(state));
+    }
+
+    /** A stored state has this node's former process, which would be shown as down. */
+    private ControlState withThisProcess(ControlState stored) {
+        NodeRecord self = stored.nodes().get(process.node());
+        return self == null ? stored : stored.withNode(self.withIncarnation(process.incarnation()));
     }
 
     public List<Schemas.Node> nodes() {

@@ -363,7 +363,8 @@ class HealthCodesTest extends ApiFixture {
                             () ->
                                     List.of(
                                             HealthCode.NODE_STANDBY.about(
-                                                    "node/1", "node 1 has no Raft log; rejoin it")),
+                                                    "node/1",
+                                                    "node 1 has no Raft log; run 'ashlar node rejoin'")),
                             List::of);
             case DISK_FAILING ->
                     device(

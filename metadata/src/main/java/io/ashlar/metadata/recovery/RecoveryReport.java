@@ -43,7 +43,7 @@ public final class RecoveryReport {
                     plan.state().versions().active());
         }
         add(
-                "Surveyed: %s, with %s devices",
+                "Surveyed: %s; devices: %s",
                 nodes(list.nodes.stream().map(each -> each.node().id()).toList()),
                 list.devices.size());
         list.missing.values().forEach(each -> add("Lost: %s", each));

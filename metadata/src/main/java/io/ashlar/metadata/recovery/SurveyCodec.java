@@ -1,13 +1,16 @@
 package io.ashlar.metadata.recovery;
 
+import com.google.protobuf.ByteString;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Timeline;
-import io.ashlar.metadata.legacy.formats.Format5;
 import io.ashlar.metadata.wire.StateExportCodec;
+import io.ashlar.metadata.wire.schema.ProtoSchema;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -39,7 +42,7 @@ public final class SurveyCodec {
                         Wire.writeString(out, state.origin());
                         out.writeBoolean(state.mayBeOld());
                     });
-            Format5.writeNode(out, inventory.node());
+            write(out, inventory.node());
             out.writeInt(inventory.log().map(states::indexOf).orElse(-1));
             write(out, inventory.timeline());
             writeAll(
@@ -77,7 +80,7 @@ public final class SurveyCodec {
                                             .filter(at -> at >= 0 && at < states.size())
                                             .map(states::get);
                     return new Inventory(
-                            Format5.readNode(in),
+                            readNode(in),
                             state.get(),
                             readTimeline(in),
                             readAll(
@@ -96,6 +99,19 @@ public final class SurveyCodec {
                                                     readTimeline(in),
                                                     state.get())));
                 });
+    }
+
+    /** As the command that would register it. */
+    private static void write(ByteBuf out, NodeRecord node) {
+        ByteString bytes = ProtoSchema.write(new ClusterCommand.RegisterNode(node));
+        out.writeInt(bytes.size()).writeBytes(bytes.toByteArray());
+    }
+
+    private static NodeRecord readNode(ByteBuf in) {
+        ByteBuf bytes = in.readSlice(Wire.readCount(in, TEXT_BYTES_MAX, 1));
+        return ProtoSchema.read(
+                        ByteString.copyFrom(bytes.nioBuffer()), ClusterCommand.RegisterNode.class)
+                .node();
     }
 
     private static void write(ByteBuf out, Timeline timeline) {
@@ -118,7 +134,7 @@ public final class SurveyCodec {
 
     public static byte[] encode(Survey survey) {
         return encode(out -> {
-            Format5.writeNode(out, survey.node());
+            write(out, survey.node());
             Wire.writeString(out, survey.key());
             writeAll(
                     out,
@@ -147,7 +163,7 @@ public final class SurveyCodec {
                 bytes,
                 in ->
                         new Survey(
-                                Format5.readNode(in),
+                                readNode(in),
                                 Wire.readString(in, TEXT_BYTES_MAX),
                                 readAll(in, () -> readReplica(in))));
     }

@@ -214,7 +214,7 @@ final class DeviceLayout {
             return;
         }
         Path unknown = path.resolve(REPLACES_UNKNOWN);
-        if ((lastSeen.isEmpty() || path.equals(lastSeen.get(placeholder(path))))
+        if (lastSeenIn(path).stream().allMatch(placeholder(path)::equals)
                 && Files.exists(unknown)) {
             missing.remove(placeholder(path));
             actions.put(path, new Action.FormatConfirmed(unknown, Optional.empty()));

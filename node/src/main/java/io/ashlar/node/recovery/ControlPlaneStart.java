@@ -18,6 +18,7 @@ import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.identity.NodeDirectory;
 import io.ashlar.replication.service.StoredReplicas;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -143,7 +144,7 @@ public final class ControlPlaneStart {
         if (files.superseded().isPresent()) {
             return new NotReady(
                     "the cluster is being recovered, or was recovered, and this node finds no leader of it;"
-                            + " start the recovered nodes, or repeat 'ashlar recovery start'");
+                            + " start the recovered nodes, or repeat 'ashlar recovery start'. If the recovery was given up, stop this node and run 'ashlar node rejoin'");
         }
         return new NotReady(
                 "this node must rejoin"
@@ -239,6 +240,7 @@ public final class ControlPlaneStart {
     private void withdraw(Voter leader) {
         for (int attempt = 1; ; attempt++) {
             try {
+                checkIsKnown(leader);
                 config = config.joining(repair.withdraw(target.generation, leader));
                 // A leader that has changed its configuration has applied its whole log.
                 target =
@@ -258,6 +260,15 @@ public final class ControlPlaneStart {
             } catch (EngineException e) {
                 throw OperatorException.start(e);
             }
+        }
+    }
+
+    /** A node that was removed must not return without the operator. */
+    private void checkIsKnown(Voter leader) throws IOException {
+        if (Files.notExists(files.rejoinMarker())
+                && !repair.stateOf(target.generation, leader).nodes().containsKey(config.node())) {
+            throw OperatorException.start(
+                    "the cluster was recovered, and does not know this node; unless it was removed, run 'ashlar node rejoin'");
         }
     }
 

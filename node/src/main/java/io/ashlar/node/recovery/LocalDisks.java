@@ -64,7 +64,7 @@ record LocalDisks(List<Inventory.Device> devices, Map<DeviceId, Path> directorie
                             .map(each -> each.state().timeline())
                             .orElse(Timeline.NONE);
             // Exports lag, and may fail. The node's own timeline says where the device went on.
-            Timeline later = files.divergence(found.id(), stamp.generation()).stored();
+            Timeline later = files.divergence(found.id(), stamp.generation());
             if (later.segments().isEmpty() && logged.equals(OptionalLong.of(stamp.generation()))) {
                 later = acted;
             }

@@ -5,9 +5,10 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.Reason;
 import io.ashlar.common.files.DurableFile;
 import io.ashlar.common.time.WallClock;
+import io.ashlar.metadata.ControlPlaneRepair;
+import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.recovery.Inventory;
-import io.ashlar.metadata.replica.HistoryFile;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.exit.OperatorException;
 import java.io.IOException;
@@ -81,9 +82,9 @@ public record MetadataFiles(Path directory) {
         delete(supersededMarker());
     }
 
-    /** Keeps the timeline of a device that is foreign to its own generation. */
-    HistoryFile divergence(DeviceId device, long generation) {
-        return new HistoryFile(divergenceDirectory(device, generation));
+    /** The timeline of a device that is foreign to its own generation; otherwise it is empty. */
+    Timeline divergence(DeviceId device, long generation) {
+        return ControlPlaneRepair.timelineIn(divergenceDirectory(device, generation));
     }
 
     private Path divergenceDirectory(DeviceId device, long generation) {
@@ -93,8 +94,8 @@ public record MetadataFiles(Path directory) {
     /** Timelines are trimmed, so a divergence would not be detected for ever without this. */
     void noteDivergence(Inventory.Device device) {
         try {
-            Files.createDirectories(divergenceDirectory(device.id(), device.stamp().generation()));
-            divergence(device.id(), device.stamp().generation()).advance(device.timeline(), true);
+            Path record = divergenceDirectory(device.id(), device.stamp().generation());
+            ControlPlaneRepair.storeTimeline(Files.createDirectories(record), device.timeline());
             DurableFile.fsyncDirectory(directory);
         } catch (IOException e) {
             throw failure(e);

@@ -271,10 +271,13 @@ public final class RecoverySteps implements LocalRecovery {
     }
 
     private byte[] stamp(Schemas.RecoveryStep step, Set<DeviceId> listed) {
-        Schemas.RaftMember founder = ControlException.required(step.founder(), "founder");
+        var founder =
+                new Voter(
+                        new NodeId(ControlException.required(step.founder(), "founder")),
+                        ControlException.required(step.founderRaft(), "founderRaft"));
         long generation = ControlException.required(step.generation(), "generation");
         // First, so that the node cannot run in its former generation with some devices stamped.
-        start.files.supersede(generation, new Voter(new NodeId(founder.node()), founder.raft()));
+        start.files.supersede(generation, founder);
         stampDevices(generation, listed);
         return new byte[0];
     }

@@ -51,6 +51,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 
 /**
  * Stops the nodes for a recovery, and takes its steps on them through their APIs. Closing this lets
@@ -176,9 +177,13 @@ public final class RemoteNodes implements Participants, AutoCloseable {
         boolean isRestarting = false;
         while (true) {
             String problem;
+            boolean isListening = false;
             try {
                 Response response =
-                        send(address, step("inventory").stopCluster(stopsCluster), STEP_MAX);
+                        send(
+                                address,
+                                step("inventory").stopCluster(stopsCluster),
+                                isLost ? SILENCE_MAX : RESTART_MAX);
                 String code = response.failure().map(Schemas.Failure::code).orElse("");
                 if (response.isSuccess()) {
                     return Optional.of(SurveyCodec.readInventory(contents(response)));
@@ -201,6 +206,7 @@ public final class RemoteNodes implements Participants, AutoCloseable {
                 problem = "it has not restarted";
             } catch (IOException e) {
                 problem = Reason.of(e);
+                isListening = e instanceof SSLException;
             } catch (WireFormatException e) {
                 throw OperatorException.start(
                         "the node at "
@@ -211,13 +217,10 @@ public final class RemoteNodes implements Participants, AutoCloseable {
                         e);
             }
             if (clock.nanos() - deadline > 0) {
-                if (isRestarting) {
+                if (isRestarting || isListening) {
                     throw OperatorException.start(
-                            "the node at "
-                                    + address
-                                    + " has stopped answering ("
-                                    + problem
-                                    + "); see its log");
+                            "the node at %s cannot take part (%s); see its log, and correct that, or stop it"
+                                    .formatted(address, problem));
                 }
                 warnings.accept("no node answers at " + address + ": " + problem);
                 return Optional.empty();
@@ -244,10 +247,11 @@ public final class RemoteNodes implements Participants, AutoCloseable {
 
     @Override
     public void stamp(NodeId node, long generation, Set<DeviceId> devices) {
-        var founder =
-                new Schemas.RaftMember(
-                        self.node().value(), self.addresses().raft().toString(), true);
-        take(node, step("stamp").generation(generation).founder(founder), devices);
+        String raft = self.addresses().raft().toString();
+        take(
+                node,
+                step("stamp").generation(generation).founder(self.node().value()).founderRaft(raft),
+                devices);
     }
 
     /** The state can be far larger than a request, so it is handed over in a file. */

@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
 final class StandbyNode {
     private static final Logger LOG = LoggerFactory.getLogger(StandbyNode.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL_MAX = Duration.ofSeconds(5);
 
     /** After a request to stop, the time for the recovery to ask again. */
     private static final Duration STOP_WAIT = Duration.ofSeconds(15);
@@ -97,7 +98,9 @@ final class StandbyNode {
         components.run(Task.paced("standby", poll).onPlatformThread());
     }
 
+    /** A poll may fetch a whole control state, so a slow one is repeated less often. */
     private Duration poll(RecoverySteps steps, boolean hasLostLog) {
+        long began = components.env.nanos();
         try {
             if (steps.mayLeave(hasLostLog)) {
                 modes.restart();
@@ -106,7 +109,9 @@ final class StandbyNode {
         } catch (NotReady | OperatorException e) {
             note(String.valueOf(e.getMessage()));
         }
-        return POLL_INTERVAL;
+        long nanos = 10 * (components.env.nanos() - began);
+        return Duration.ofNanos(
+                Math.clamp(nanos, POLL_INTERVAL.toNanos(), POLL_INTERVAL_MAX.toNanos()));
     }
 
     private void note(String cause) {

@@ -132,7 +132,7 @@ final class RecoveredNodeTest {
                     .hasMessageContaining("has restarted");
 
             assertThat(node.recover(NO_OPTIONS, false))
-                    .contains("nodes 1, 2, with 4 devices", "served at once: 1 of 1");
+                    .contains("nodes 1, 2; devices: 4", "served at once: 1 of 1");
             assertThatThrownBy(() -> interrupted.survey(devices))
                     .isInstanceOf(OperatorException.class);
             second.awaitReady();
