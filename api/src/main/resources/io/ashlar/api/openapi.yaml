@@ -2706,7 +2706,7 @@ paths:
   /v1/local/recovery:
     post:
       operationId: takeRecoveryStep
-      x-ashlar-handler: {call: cluster.recovery.takeStep, caller: true, direct: true, secret: true}
+      x-ashlar-handler: {direct: true}
       tags: [recovery]
       summary: Take a step of a recovery on this node. For use by `ashlar recovery start`.
       description: >-
@@ -2715,7 +2715,7 @@ paths:
       x-ashlar-verbs: []
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/RecoveryStep'}}}}
       responses:
-        '200': {description: What the step has found, content: {application/json: {schema: {$ref: '#/components/schemas/RecoveryReply'}}}}
+        '200': {description: 'What the step has found, in an internal format', content: {application/octet-stream: {schema: {type: string, format: binary}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/recovery/release:
     post:
@@ -3953,12 +3953,6 @@ components:
         generation: {type: [integer, 'null'], format: int64}
         founder: {type: [integer, 'null'], description: The node that begins the generation}
         founderRaft: {type: [string, 'null'], description: Its Raft address}
-    RecoveryReply:
-      x-ashlar-secret: true
-      type: object
-      required: [contents]
-      properties:
-        contents: {type: string, description: 'In Base64, and in an internal format'}
     RecoveryStatus:
       type: object
       required: [open, held]

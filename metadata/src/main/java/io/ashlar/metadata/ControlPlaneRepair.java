@@ -180,6 +180,15 @@ public final class ControlPlaneRepair {
         }
     }
 
+    /** Empty if the node does not answer. */
+    public Optional<ControlState> findStateOf(long generation, Voter peer) {
+        try {
+            return Optional.of(stateOf(generation, peer));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
     /**
      * @throws EngineException if these nodes report that this node is running elsewhere
      */

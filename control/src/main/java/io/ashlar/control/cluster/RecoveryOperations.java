@@ -22,12 +22,12 @@ import java.util.Set;
 public record RecoveryOperations(ControlAccess control, LocalRaft raft, LocalRecovery local) {
 
     /** A recovery can undo locks and revocations, so no token may take part in it. */
-    public Schemas.RecoveryReply takeStep(Schemas.RecoveryStep step, Caller caller) {
+    public byte[] takeStep(Schemas.RecoveryStep step, Caller caller) {
         if (!caller.token().isEmpty() && !caller.isNode()) {
             throw ControlException.forbidden(
                     "only a node may send this", "run 'ashlar recovery start' as root on a node");
         }
-        return new Schemas.RecoveryReply(Base64.getEncoder().encodeToString(local.take(step)));
+        return local.take(step);
     }
 
     /** Works without a leader, when it is needed most. */

@@ -17,6 +17,8 @@ import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.metadata.access.AdminRequest;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.security.PeerTls;
+import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,11 +45,16 @@ public final class HttpPeers implements NodeClient, AutoCloseable {
 
     /** In a secure cluster this node's certificate authenticates its requests. */
     public HttpPeers(Optional<PeerTls> tls) {
+        this(tls, TIMEOUT);
+    }
+
+    public HttpPeers(Optional<PeerTls> tls, Duration connectTimeout) {
         SSLContext context =
                 tls.map(peer -> peer.trust().withServersIn(peer.membership()).context(peer.keys()))
                         .orElseGet(TlsContexts::none);
         scheme = tls.isPresent() ? "https://" : "http://";
-        client = new ApiClient(context, TIMEOUT, Executors.newVirtualThreadPerTaskExecutor());
+        client =
+                new ApiClient(context, connectTimeout, Executors.newVirtualThreadPerTaskExecutor());
     }
 
     @Override
@@ -136,12 +143,19 @@ public final class HttpPeers implements NodeClient, AutoCloseable {
 
     private Response send(NodeRecord node, Request request) {
         try {
-            return client.send(URI.create(scheme + node.addresses().api()), request);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw silent(node, "interrupted");
-        } catch (java.io.IOException e) {
+            return send(node.addresses().api(), request);
+        } catch (IOException e) {
             throw silent(node, Reason.of(e));
+        }
+    }
+
+    /** One attempt, at a node that need not be registered. */
+    public Response send(String address, Request request) throws IOException {
+        try {
+            return client.send(URI.create(scheme + address), request);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
         }
     }
 

@@ -93,6 +93,14 @@ final class Handlers {
                 .orElseGet(ApiResponse::empty);
     }
 
+    ApiResponse takeRecoveryStep(ApiRequest request) {
+        var step = request.body(Schemas.RecoveryStep.class);
+        return new ApiResponse(
+                200,
+                ApiResponse.BINARY,
+                operations.cluster.recovery.takeStep(step, request.caller()));
+    }
+
     // ---- volumes and their contents
 
     ApiResponse resizeVolume(ApiRequest request, String volume) {

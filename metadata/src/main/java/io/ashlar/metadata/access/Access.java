@@ -42,6 +42,10 @@ public record Access(
         this(tokens, nodeKeys, revokedKeys, Optional.empty());
     }
 
+    public Access withNodeKeys(SortedMap<NodeId, String> keys) {
+        return new Access(tokens, keys, revokedKeys, sso);
+    }
+
     public Access withSso(Optional<SsoSettings> settings) {
         return new Access(tokens, nodeKeys, revokedKeys, settings);
     }

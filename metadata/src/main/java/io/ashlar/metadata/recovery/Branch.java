@@ -2,6 +2,7 @@ package io.ashlar.metadata.recovery;
 
 import io.ashlar.common.DeviceId;
 import io.ashlar.metadata.cluster.Timeline;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -19,17 +20,25 @@ public record Branch(long generation, Timeline timeline) {
     /** Whether a node or a recovery in this branch may open the device. Any other is foreign. */
     public boolean includes(Inventory.Device device) {
         return device.stamp().planned().contains(generation)
-                || includes(device.stamp().generation(), device.timeline());
+                || includes(new Branch(device.stamp().generation(), device.timeline()));
     }
 
-    private boolean includes(long otherGeneration, Timeline other) {
-        return otherGeneration == generation && !timeline.divergesFrom(other);
+    private boolean includes(Branch other) {
+        return other.generation == generation && !timeline.divergesFrom(other.timeline);
+    }
+
+    /** The other branch if it continues this one; otherwise this. */
+    public Branch or(Branch other) {
+        return other.continues(this) ? other : this;
     }
 
     boolean includesLogOf(Inventory node) {
-        return node.log()
-                .filter(log -> includes(log.export().generation(), node.timeline()))
-                .isPresent();
+        return ofLog(node).anyMatch(this::includes);
+    }
+
+    private static Stream<Branch> ofLog(Inventory node) {
+        return node.log().stream()
+                .map(log -> new Branch(log.export().generation(), node.timeline()));
     }
 
     /** The branches from which a recovery can continue, the oldest generation first. */
@@ -48,15 +57,12 @@ public record Branch(long generation, Timeline timeline) {
 
     private static Stream<Branch> of(Inventory node) {
         return Stream.concat(
-                node.log().stream()
-                        .map(log -> new Branch(log.export().generation(), node.timeline())),
-                node.usable()
-                        .map(device -> new Branch(device.stamp().generation(), device.timeline())));
+                ofLog(node),
+                node.usable().map(each -> new Branch(each.stamp().generation(), each.timeline())));
     }
 
     private boolean continues(Branch other) {
-        return includes(other.generation, other.timeline)
-                && timeline.index() > other.timeline.index();
+        return includes(other) && timeline.index() > other.timeline.index();
     }
 
     /**
@@ -81,30 +87,20 @@ public record Branch(long generation, Timeline timeline) {
      * @param supplied a state export from the operator
      */
     Optional<SavedState> newestState(List<Inventory> nodes, Optional<SavedState> supplied) {
-        List<SavedState> exports =
-                Stream.concat(
-                                nodes.stream()
-                                        .flatMap(Inventory::usable)
-                                        .filter(this::includes)
-                                        .flatMap(device -> device.export().stream()),
-                                supplied.stream())
-                        .toList();
-        return SavedState.newest(
-                        exports.stream()
-                                .filter(each ->
-                                        includes(
-                                                each.export().generation(),
-                                                each.state().timeline())),
-                        nodes.stream()
-                                .filter(this::includesLogOf)
-                                .flatMap(node -> node.log().stream()))
-                .or(() ->
-                        SavedState.newest(
-                                        exports.stream()
-                                                .filter(each ->
-                                                        each.export().generation() < generation),
-                                        Stream.empty())
-                                .map(former ->
-                                        new SavedState(former.export(), former.origin(), true)));
+        List<SavedState> exports = new ArrayList<>(supplied.stream().toList());
+        List<SavedState> logs = new ArrayList<>();
+        for (Inventory node : nodes) {
+            node.usable()
+                    .filter(this::includes)
+                    .forEach(each -> each.export().ifPresent(exports::add));
+            node.log().filter(_ -> includesLogOf(node)).ifPresent(logs::add);
+        }
+        Stream<SavedState> own = exports.stream().filter(each -> includes(each.branch()));
+        Stream<SavedState> former =
+                exports.stream()
+                        .filter(each -> each.export().generation() < generation)
+                        .map(each -> new SavedState(each.export(), each.origin(), true));
+        return SavedState.newest(own, logs.stream())
+                .or(() -> SavedState.newest(former, Stream.empty()));
     }
 }

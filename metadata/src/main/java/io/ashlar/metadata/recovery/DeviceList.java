@@ -6,15 +6,13 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.state.ControlState;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.TreeSet;
 
 /**
  * The closed list of a recovery's devices, and the state that it starts from (docs/protocol.md,
@@ -41,17 +39,13 @@ final class DeviceList {
         branches = Branch.on(nodes);
         branch = chooseBranch();
         devices = branch.devicesOn(nodes);
-        saved =
-                branch.newestState(
-                                nodes,
-                                choices.backup()
-                                        .map(file ->
-                                                new SavedState(
-                                                        file, "the supplied state export", true)))
-                        .orElseThrow(() ->
-                                new RecoveryRefusal(
-                                        "there is neither a Raft log nor a state export for these devices; give --backup a file from 'ashlar recovery backup'"));
-        findMissing(inventories);
+        Optional<SavedState> supplied =
+                choices.backup()
+                        .map(file -> new SavedState(file, "the supplied state export", true));
+        String noState =
+                "there is neither a Raft log nor a state export for these devices; give --backup a file from 'ashlar recovery backup'";
+        saved = branch.newestState(nodes, supplied).orElseThrow(() -> new RecoveryRefusal(noState));
+        checkLost(findMissing(inventories));
     }
 
     private Branch chooseBranch() {
@@ -63,14 +57,14 @@ final class DeviceList {
         if (named.size() == 1) {
             return named.getFirst();
         }
+        List<String> all =
+                branches.stream().map(each -> RecoveryReport.branch(each, nodes)).toList();
         throw new RecoveryRefusal(
-                (branches.size() > 1
-                                ? "the disks have several histories, which cannot be merged"
-                                : "--keep names no surveyed device")
-                        + "; give --keep a node or a device that belongs to just the one that is to continue:"
-                        + branches.stream()
-                                .map(each -> "\n  - " + RecoveryReport.branch(each, nodes))
-                                .collect(Collectors.joining()));
+                "%s; give --keep a node or a device that belongs to just the one that is to continue:\n  - %s",
+                all.size() > 1
+                        ? "the disks have several histories, which cannot be merged"
+                        : "--keep names no surveyed device",
+                String.join("\n  - ", all));
     }
 
     /** A device that belongs to several is in the one that its node's Raft log has, if any. */
@@ -93,64 +87,56 @@ final class DeviceList {
         return List.of();
     }
 
-    private void findMissing(List<Inventory> inventories) {
-        Map<DeviceId, NodeId> known = knownDevices();
-        Map<DeviceId, Inventory.Device> seen = new HashMap<>();
-        for (Inventory node : inventories) {
-            for (Inventory.Device device : node.devices()) {
-                seen.put(device.id(), device);
-                if (device.condition() != Inventory.Condition.FAILED
-                        || choices.isLost(device.id())) {
-                    known.put(device.id(), node.node().id());
-                }
-            }
-        }
-        Set<String> accepted = new HashSet<>();
+    /** Returns the devices that exist or should. */
+    private Set<DeviceId> findMissing(List<Inventory> inventories) {
         for (NodeId node : saved.state().nodes().keySet()) {
             if (inventoryOf(node).isEmpty()) {
                 missing.put(
                         Choices.nameOf(node), "node " + node.value() + ", which does not answer");
             }
         }
-        known.forEach((id, node) -> {
-            Optional<Inventory.Device> device = Optional.ofNullable(seen.get(id));
-            accepted.add(id.toString());
-            boolean isThere =
-                    device.filter(Inventory.Device::isUsable).isPresent() && !choices.isLost(id);
-            if (!isThere && inventoryOf(node).isPresent()) {
-                // A node without any usable device can be named as a whole.
-                boolean isWhole =
-                        choices.isLost(node)
-                                && inventoryOf(node).get().usable().findAny().isEmpty();
-                missing.merge(
-                        isWhole ? Choices.nameOf(node) : id.toString(),
-                        "device %s of node %s%s"
-                                .formatted(
-                                        id,
-                                        node.value(),
-                                        device.map(each -> " (" + each.description() + ")")
-                                                .orElse("")),
-                        (_, _) -> "the devices of node " + node.value());
-            }
-        });
-        for (String name : choices.lost()) {
-            if (!missing.containsKey(name) && !accepted.contains(name)) {
-                throw new RecoveryRefusal(
-                        "'%s' is neither a node that is missing nor the id of a device; remove it from --lost"
-                                .formatted(name));
+        Map<DeviceId, NodeId> known = knownDevices();
+        Map<DeviceId, String> descriptions = new HashMap<>();
+        for (Inventory node : inventories) {
+            for (Inventory.Device device : node.devices()) {
+                descriptions.put(device.id(), " (" + device.description() + ")");
+                if (device.condition() != Inventory.Condition.FAILED
+                        || choices.isLost(device.id())) {
+                    known.put(device.id(), node.node().id());
+                }
             }
         }
-        List<String> unnamed =
-                missing.keySet().stream().filter(name -> !choices.lost().contains(name)).toList();
+        known.forEach((id, node) -> {
+            List<DeviceId> usable =
+                    inventoryOf(node).stream()
+                            .flatMap(Inventory::usable)
+                            .map(Inventory.Device::id)
+                            .toList();
+            if (choices.isLost(node) && usable.isEmpty()) {
+                missing.putIfAbsent(Choices.nameOf(node), "the devices of node " + node.value());
+            } else if (inventoryOf(node).isPresent() && !usable.contains(id)) {
+                String name = "device " + id + " of node " + node.value();
+                missing.put(id.toString(), name + descriptions.getOrDefault(id, ""));
+            }
+        });
+        return known.keySet();
+    }
+
+    private void checkLost(Set<DeviceId> known) {
+        Set<String> wrong = new TreeSet<>(choices.lost());
+        wrong.removeAll(missing.keySet());
+        known.forEach(id -> wrong.remove(id.toString()));
+        if (!wrong.isEmpty()) {
+            throw new RecoveryRefusal(
+                    "'%s' is neither a node that is missing nor the id of a device; remove it from --lost",
+                    wrong.iterator().next());
+        }
+        SortedMap<String, String> unnamed = new TreeMap<>(missing);
+        unnamed.keySet().removeAll(choices.lost());
         if (!unnamed.isEmpty()) {
             throw new RecoveryRefusal(
-                    "these may have the newest data, and were not surveyed:"
-                            + unnamed.stream()
-                                    .map(name -> "\n  - " + missing.get(name))
-                                    .collect(Collectors.joining())
-                            + "\nStart the nodes, or mount the disks and restart their nodes. A device that returns after the"
-                            + " recovery is not used again. If they are lost for good, add --lost "
-                            + String.join(",", unnamed));
+                    "these may have the newest data, and were not surveyed:\n  - %s\nStart the nodes, or mount the disks and restart their nodes. A device that returns after the recovery is not used again. If they are lost for good, add --lost %s",
+                    String.join("\n  - ", unnamed.values()), String.join(",", unnamed.keySet()));
         }
     }
 
@@ -171,42 +157,19 @@ final class DeviceList {
         return nodes.stream().filter(each -> each.node().id().equals(id)).findFirst();
     }
 
-    /**
-     * The witnesses without a Raft log of this branch, if a server's state is missing too. Together
-     * they may have continued without the surveyed nodes.
-     */
-    List<NodeId> missingWitnesses() {
-        ControlState state = saved.state();
-        List<NodeId> silent =
-                state.nodes().keySet().stream()
+    /** Whether a witness and a server, which may have continued together, both gave no state. */
+    boolean lacksWitness() {
+        return saved.state().nodes().keySet().stream()
                         .filter(id -> inventoryOf(id).filter(this::hasState).isEmpty())
-                        .toList();
-        return silent.stream().allMatch(state::isWitness)
-                ? List.of()
-                : silent.stream().filter(state::isWitness).toList();
+                        .map(saved.state()::isWitness)
+                        .distinct()
+                        .count()
+                == 2;
     }
 
     private boolean hasState(Inventory node) {
         return branch.includesLogOf(node)
                 || node.usable()
                         .anyMatch(each -> branch.includes(each) && each.export().isPresent());
-    }
-
-    /** Higher than every generation that a node or a device knows of. */
-    long nextGeneration(List<Inventory> inventories, long nowMillis) {
-        Stream<Long> stamped =
-                inventories.stream()
-                        .flatMap(node -> node.devices().stream())
-                        .flatMap(device ->
-                                device
-                                        .stamp()
-                                        .planning(device.stamp().generation())
-                                        .planned()
-                                        .stream());
-        Stream<Long> begun =
-                inventories.stream()
-                        .flatMap(Inventory::states)
-                        .map(each -> each.export().generation());
-        return Math.max(nowMillis, Stream.concat(stamped, begun).reduce(0L, Math::max) + 1);
     }
 }

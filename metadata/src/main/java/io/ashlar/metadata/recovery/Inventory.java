@@ -56,6 +56,18 @@ public record Inventory(
         return Stream.concat(log.stream(), usable().flatMap(device -> device.export().stream()));
     }
 
+    /** The newest generation that the node or one of its devices knows of. */
+    long newestGeneration() {
+        Stream<Long> stamped =
+                devices.stream()
+                        .flatMap(each ->
+                                Stream.concat(
+                                        Stream.of(each.stamp.generation()),
+                                        each.stamp.planned().stream()));
+        return Stream.concat(stamped, states().map(each -> each.export().generation()))
+                .reduce(0L, Math::max);
+    }
+
     /** Without the selected devices. */
     Inventory without(Predicate<DeviceId> isLeftOut) {
         return new Inventory(

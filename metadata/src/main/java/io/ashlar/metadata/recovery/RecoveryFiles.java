@@ -24,6 +24,10 @@ public final class RecoveryFiles {
         if (Files.size(file) > StateExportCodec.FILE_BYTES_MAX) {
             throw new WireFormatException("it is too large for a state export");
         }
-        return StateExportCodec.readExport(Unpooled.wrappedBuffer(Files.readAllBytes(file)));
+        return decode(Files.readAllBytes(file));
+    }
+
+    public static StateExport decode(byte[] bytes) {
+        return StateExportCodec.readExport(Unpooled.wrappedBuffer(bytes));
     }
 }

@@ -6,7 +6,6 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.access.Access;
 import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.cluster.FragmentInventory;
 import io.ashlar.metadata.cluster.Member;
@@ -27,6 +26,7 @@ import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.RecoveredCopies;
 import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeTraits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -43,7 +43,6 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Derives the first state of a new generation (ADR 31). Pure: a dry run and a real one differ only
@@ -105,8 +104,10 @@ public final class RecoveryPlan {
         this.state = old.at(old.index() + 1);
         this.generation = Math.max(nowMillis, old.recovery().generation() + 1);
         boolean prefersKept = false;
+        long highestEpoch = old.recovery().epoch();
         for (Survey survey : surveys) {
             for (Survey.Replica replica : StoredSplits.splitReplicas(survey.replicas(), old)) {
+                highestEpoch = Math.max(highestEpoch, replica.epoch());
                 var each = new Found(survey.node().id(), replica);
                 PgConfig group = old.placementGroups().get(replica.group());
                 if (group != null
@@ -122,7 +123,10 @@ public final class RecoveryPlan {
             }
         }
         // By the clock, so that two recoveries from one state do not give their entries one epoch.
-        this.epoch = Math.max(highestEpoch() + GAP, generation);
+        for (PgConfig group : old.placementGroups().values()) {
+            highestEpoch = Math.max(highestEpoch, group.epoch());
+        }
+        this.epoch = Math.max(highestEpoch + GAP, generation);
         recoverNodes();
         recoverGroups(prefersKept);
         recoverCodings();
@@ -136,17 +140,6 @@ public final class RecoveryPlan {
         conclude();
         state = RecoveredCopies.withoutPointsOfHeld(state);
         state = state.inTerm(Timeline.Segment.RECOVERY, () -> generation);
-    }
-
-    private long highestEpoch() {
-        return Stream.of(
-                        old.placementGroups().values().stream().map(PgConfig::epoch),
-                        Stream.of(old.recovery().epoch()),
-                        found.values().stream()
-                                .flatMap(List::stream)
-                                .map(each -> each.replica().epoch()))
-                .flatMap(epochs -> epochs)
-                .reduce(0L, Math::max);
     }
 
     /** Nodes may have joined, or got other keys and addresses, after the state was saved. */
@@ -171,13 +164,7 @@ public final class RecoveryPlan {
                 keys.put(node.id(), survey.key());
             }
         }
-        state =
-                state.withAccess(
-                        new Access(
-                                old.access().tokens(),
-                                keys,
-                                old.access().revokedKeys(),
-                                old.access().sso()));
+        state = state.withAccess(old.access().withNodeKeys(keys));
     }
 
     private void recoverGroups(boolean prefersKept) {
@@ -349,17 +336,13 @@ public final class RecoveryPlan {
             hold(volume.id(), Hold.IMPORTING);
         }
         // It may have been restored, so its time in the trash starts again.
-        volume.traits()
-                .trashed()
-                .ifPresent(trashed -> {
-                    long left = Math.max(trashed.leftMillis(), old.settings().trash().toMillis());
-                    state =
-                            state.withVolume(
-                                    volume.withTraits(
-                                            volume.traits()
-                                                    .withTrashed(
-                                                            Optional.of(trashed.withLeft(left)))));
-                });
+        Optional<VolumeTraits.Trashed> trashed = volume.traits().trashed();
+        if (trashed.isPresent()) {
+            long left = Math.max(trashed.get().leftMillis(), old.settings().trash().toMillis());
+            VolumeTraits traits =
+                    volume.traits().withTrashed(Optional.of(trashed.get().withLeft(left)));
+            state = state.withVolume(volume.withTraits(traits));
+        }
     }
 
     /** Their progress refers to copies that the kept replicas may lack. */
@@ -368,15 +351,10 @@ public final class RecoveryPlan {
         for (JobRecord job : old.jobs().open().toList()) {
             if (job.kind() instanceof JobKind.MovePool || job.kind() instanceof JobKind.Flatten) {
                 cancelledJobs.add(job.id());
-                state =
-                        state.withJobs(
-                                state.jobs()
-                                        .with(
-                                                job.ended(
-                                                        JobRecord.State.CANCELLED,
-                                                        "the cluster was recovered",
-                                                        stamp,
-                                                        state.index())));
+                String reason = "the cluster was recovered";
+                JobRecord ended =
+                        job.ended(JobRecord.State.CANCELLED, reason, stamp, state.index());
+                state = state.withJobs(state.jobs().with(ended));
             }
         }
     }
@@ -384,18 +362,16 @@ public final class RecoveryPlan {
     private void conclude() {
         TreeMap<PgId, Recovery.Position> positions = new TreeMap<>();
         choices.forEach((group, choice) -> positions.put(group, choice.position()));
-        long highestVolume = 0;
-        for (List<Found> replicas : found.values()) {
-            for (Found each : replicas) {
-                for (Survey.Layer layer : each.replica().layers()) {
-                    highestVolume = Math.max(highestVolume, layer.volume().value());
-                }
-            }
-        }
+        long highestVolume =
+                surveys.stream()
+                        .flatMap(survey -> survey.replicas().stream())
+                        .flatMap(replica -> replica.layers().stream())
+                        .mapToLong(layer -> layer.volume().value())
+                        .reduce(old.nextVolumeId(), Math::max);
         int nextPool = (unknownPools.isEmpty() ? old.nextPoolId() : unknownPools.last()) + POOL_GAP;
         boolean isOpen = isOutdated || !holds.isEmpty() || old.recovery().isOpen();
         state =
-                state.withNextIds(Math.max(old.nextVolumeId(), highestVolume) + GAP, nextPool)
+                state.withNextIds(highestVolume + GAP, nextPool)
                         .withRecovery(
                                 new Recovery(
                                         generation,

@@ -32,23 +32,20 @@ public final class RecoveryProposal {
         surveys.forEach(survey -> survey.node().devices().forEach(unread::remove));
         if (!unread.isEmpty()) {
             throw new RecoveryRefusal(
-                    "the devices %s cannot be opened, and their nodes' logs say why; repair them, or add them to --lost"
-                            .formatted(unread));
+                    "the devices %s cannot be opened, and their nodes' logs say why; repair them, or add them to --lost",
+                    unread);
         }
-        long generation = list.nextGeneration(participants.inventories(), nowMillis);
+        long generation = nowMillis;
+        for (Inventory node : participants.inventories()) {
+            generation = Math.max(generation, node.newestGeneration() + 1);
+        }
         plan =
                 new RecoveryPlan(
-                        list.saved,
-                        surveys,
-                        generation,
-                        !list.missingWitnesses().isEmpty(),
-                        choices::keeps);
+                        list.saved, surveys, generation, list.lacksWitness(), choices::keeps);
         if (!plan.keepingNodes().isEmpty() && choices.keep().isEmpty()) {
             throw new RecoveryRefusal(
-                    ("replicas on %s have writes that the cluster lost when a disk was restored from an earlier image, and"
-                                    + " the two histories cannot be merged; give --keep one of these nodes to keep those writes, or"
-                                    + " another server to keep what the cluster has written since")
-                            .formatted(RecoveryReport.nodes(plan.keepingNodes())));
+                    "replicas on %s have writes that the cluster lost when a disk was restored from an earlier image, and the two histories cannot be merged; give --keep one of these nodes to keep those writes, or another server to keep what the cluster has written since",
+                    RecoveryReport.nodes(plan.keepingNodes()));
         }
     }
 
@@ -103,8 +100,8 @@ public final class RecoveryProposal {
     public void checkConsents() {
         if (!missingConsents().isEmpty()) {
             throw new RecoveryRefusal(
-                    "nothing was changed; bring back more nodes and disks, or accept these losses by adding "
-                            + String.join(" ", missingConsents()));
+                    "nothing was changed; bring back more nodes and disks, or accept these losses by adding %s",
+                    String.join(" ", missingConsents()));
         }
     }
 }

@@ -18,6 +18,10 @@ public record SavedState(StateExport export, String origin, boolean mayBeOld) {
         return export.state();
     }
 
+    public Branch branch() {
+        return new Branch(export.generation(), state().timeline());
+    }
+
     /**
      * Exports are of committed states, so their indexes order them. A Raft log may end with entries
      * of a deposed leader, so it counts only if no export is of a later term.

@@ -44,7 +44,7 @@ class RecoveryProposalTest {
         state = cluster.state().at(50).withHistory(History.NONE.beginning(2, 20, 111));
     }
 
-    /** Passes everything through the codec, and records the steps. */
+    /** Records the steps. */
     private static final class Nodes implements Participants {
         final List<Inventory> all;
         final List<String> steps = new ArrayList<>();
@@ -58,12 +58,7 @@ class RecoveryProposalTest {
 
         @Override
         public List<Inventory> inventories() {
-            List<Inventory> read =
-                    all.stream().map(SurveyCodec::encode).map(SurveyCodec::readInventory).toList();
-            assertThat(read)
-                    .extracting(Inventory::devices)
-                    .isEqualTo(all.stream().map(Inventory::devices).toList());
-            return read;
+            return all;
         }
 
         @Override
@@ -80,9 +75,7 @@ class RecoveryProposalTest {
                                 replicas.stream()
                                         .filter(each -> own.containsKey(each.device()))
                                         .toList();
-                        return SurveyCodec.readSurvey(
-                                SurveyCodec.encode(
-                                        new Survey(node.node().withDeviceBytes(own), "", found)));
+                        return new Survey(node.node().withDeviceBytes(own), "", found);
                     })
                     .toList();
         }

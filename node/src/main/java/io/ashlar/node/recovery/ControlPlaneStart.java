@@ -2,10 +2,12 @@ package io.ashlar.node.recovery;
 
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.metadata.ControlPlaneRepair;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.MetadataConfig;
+import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.recovery.Branch;
@@ -16,19 +18,20 @@ import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.devices.Admission;
 import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.identity.NodeDirectory;
+import io.ashlar.node.recovery.MetadataFiles.Successor;
 import io.ashlar.replication.service.StoredReplicas;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,8 +46,20 @@ public final class ControlPlaneStart {
     /** In the rejoin marker: the operator gives up the node's kept replicas. */
     private static final String DISCARD = "discard-newer-data";
 
+    private static final String NO_LOG =
+            "this node has no Raft log in %s that it can use; mount that disk, or stop the node and run 'ashlar node rejoin'. If a majority of the voters is lost, run 'ashlar recovery start'. If the cluster is new, start it with bootstrap";
+    private static final String NO_ANSWER =
+            "this node has no Raft log yet, and no voter answers it; start the voters, or check their logs for a refusal";
+    private static final String NO_LEADER =
+            "this node must rejoin, and finds no leader; start a majority of the voters, or run 'ashlar recovery start' if they are lost";
+    private static final String RESTORED = "its Raft log was restored from an earlier image, so ";
+    private static final String RECOVERED =
+            "the cluster is being recovered, or was recovered, and this node finds no leader of it; start the recovered nodes, or repeat 'ashlar recovery start'. If the recovery was given up, stop this node and run 'ashlar node rejoin'";
+    private static final String UNKNOWN =
+            "the cluster was recovered, and does not know this node; unless it was removed, run 'ashlar node rejoin'";
+
     private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneStart.class);
-    private static final int QUERY_ATTEMPTS = 4;
+
     private static final int WITHDRAW_ATTEMPTS = 20;
     private static final Duration RETRY = Duration.ofMillis(500);
 
@@ -53,20 +68,15 @@ public final class ControlPlaneStart {
     final ControlPlaneRepair repair;
 
     private final GenerationGuard guard;
-    private final Set<Voter> peers = new LinkedHashSet<>();
-
-    /** The newest export on this node's data disks, or a state that has only the cluster's id. */
     private final ControlState known;
-
     private MetadataConfig config;
-    private Target target = new Target(0, Optional.empty(), Optional.empty());
+    private long generation;
 
-    /**
-     * @param cluster its state, if this node has no log of it
-     * @param leader present if the node must rejoin
-     */
-    private record Target(
-            long generation, Optional<ControlState> cluster, Optional<Voter> leader) {}
+    /** The cluster's state; read only if it is needed. */
+    private Optional<ControlState> cluster = Optional.empty();
+
+    /** Present if the node must rejoin. */
+    private Optional<Voter> leader = Optional.empty();
 
     /**
      * Reads the node's disks, and changes nothing.
@@ -77,123 +87,66 @@ public final class ControlPlaneStart {
             NodeConfiguration node, NodeDirectory directory, MetadataConfig config) {
         this.config = config;
         files = new MetadataFiles(node.metadataDirectory());
-        disks = LocalDisks.read(node, directory, new ControlPlaneRepair(config, List.of()));
-        known =
-                disks.newestExport()
-                        .map(StateExport::state)
-                        .orElse(ControlState.initial().withClusterId(node.cluster()));
+        disks = new LocalDisks(node, directory, new ControlPlaneRepair(config, List.of()));
+        known = disks.newestState().orElse(ControlState.initial().withClusterId(node.cluster()));
         repair = new ControlPlaneRepair(config, known.access().revokedKeys());
-        files.superseded().flatMap(MetadataFiles.Successor::founder).ifPresent(peers::add);
-        peers.addAll(config.voters());
-        known.nodes()
-                .values()
-                .forEach(each -> peers.add(new Voter(each.id(), each.addresses().raft())));
-        peers.removeIf(peer -> peer.node().equals(config.node()));
-        guard = new GenerationGuard(files, repair, peers);
+        guard = new GenerationGuard(files, repair, config, known);
     }
 
     /**
      * Asks the other nodes whether this one can start.
      *
-     * @return whether it starts with its present Raft log
-     * @throws NotReady if it cannot
+     * @return whether it must rejoin first
+     * @throws NotReady if it cannot start
      */
-    public boolean decide() {
-        try {
-            target = findTarget();
-            return target.leader.isEmpty();
-        } catch (EngineException e) {
-            throw OperatorException.start(e);
-        }
-    }
-
-    private Target findTarget() {
+    boolean decide() {
         OptionalLong stored = repair.storedGeneration();
-        NavigableMap<Long, List<Voter>> answers = askPeers(stored.isPresent());
-        boolean isSuperseded =
-                stored.isPresent() && guard.isSuperseded(stored.getAsLong(), answers);
-        if (!isSuperseded && !files.mustRejoin()) {
-            if (stored.isEmpty()) {
-                return withoutLog(answers);
-            }
-            long own = stored.getAsLong();
-            List<Voter> running = answers.getOrDefault(own, List.of());
+        NavigableMap<Long, List<Voter>> answers = guard.askPeers();
+        generation = answers.isEmpty() ? 0 : answers.lastKey();
+        List<Voter> newest = answers.getOrDefault(generation, List.of());
+        if (stored.isEmpty() && !files.mustRejoin()) {
+            checkIsNew(newest);
+            return false;
+        }
+        long own = stored.orElse(0);
+        if (!guard.isSuperseded(stored.isEmpty() ? generation : own, answers)
+                && !files.mustRejoin()) {
             var history =
                     new HistoryCheck(
                             config.node(), repair, new Branch(own, repair.storedTimeline()), disks);
-            history.checkPeers(running);
-            if (!history.hasGoneBack(running)) {
-                return new Target(own, Optional.empty(), Optional.empty());
+            if (history.mayResume(answers.getOrDefault(own, List.of()))) {
+                generation = own;
+                return false;
             }
-            repair.refuseDuplicate(own, running);
             files.write(files.rejoinMarker(), WENT_BACK);
         }
-        long awaited = files.superseded().map(MetadataFiles.Successor::generation).orElse(0L);
-        Map.Entry<Long, List<Voter>> newest = answers.lastEntry();
-        Optional<Voter> leader =
-                newest == null || newest.getKey() < Math.max(awaited, stored.orElse(0))
-                        ? Optional.empty()
-                        : repair.leader(newest.getKey(), newest.getValue());
-        return new Target(
-                answers.isEmpty() ? 0 : answers.lastKey(),
-                Optional.empty(),
-                Optional.of(leader.orElseThrow(this::noLeader)));
-    }
-
-    private NotReady noLeader() {
-        if (files.superseded().isPresent()) {
-            return new NotReady(
-                    "the cluster is being recovered, or was recovered, and this node finds no leader of it;"
-                            + " start the recovered nodes, or repeat 'ashlar recovery start'. If the recovery was given up, stop this node and run 'ashlar node rejoin'");
-        }
-        return new NotReady(
-                "this node must rejoin"
-                        + (files.read(files.rejoinMarker()).contains(WENT_BACK)
-                                ? ", because its Raft log was restored from an earlier image,"
-                                : "")
-                        + " and finds no leader; start a majority of the voters, or run 'ashlar recovery start' if they are lost");
-    }
-
-    /** A new cluster would assign the ids of the chunks on a former node's disks again. */
-    private Target withoutLog(NavigableMap<Long, List<Voter>> answers) {
-        if (isVoter() && (!config.bootstrap() || known.isFounded())) {
+        long awaited = Math.max(own, files.superseded().map(Successor::generation).orElse(0L));
+        leader = generation < awaited ? Optional.empty() : repair.leader(generation, newest);
+        if (leader.isEmpty()) {
+            boolean wentBack = files.read(files.rejoinMarker()).contains(WENT_BACK);
             throw new NotReady(
-                    "this node is a voter, and has no Raft log in %s; mount that disk, or stop the node and run 'ashlar node rejoin'.%s"
-                            .formatted(
-                                    files.directory(),
-                                    known.isFounded()
-                                            ? " If a majority of the voters is lost, run 'ashlar recovery start'"
-                                            : " If the cluster is new, start it with bootstrap"));
+                    files.superseded().isPresent()
+                            ? RECOVERED
+                            : (wentBack ? RESTORED : "") + NO_LEADER);
         }
-        Map.Entry<Long, List<Voter>> newest = answers.lastEntry();
-        for (Voter peer : newest == null ? List.<Voter>of() : newest.getValue()) {
-            try {
-                long generation = answers.lastKey();
-                return new Target(
-                        generation,
-                        Optional.of(repair.stateOf(generation, peer)),
-                        Optional.empty());
-            } catch (IOException e) {
-                LOG.debug("cannot read the state of {}: {}", peer, e.toString());
-            }
-        }
-        if (isVoter()) {
-            return new Target(0, Optional.empty(), Optional.empty());
-        }
-        throw new NotReady(
-                "this node has no Raft log yet, and no node answers it at %s; start the voters, or check their logs for a refusal"
-                        .formatted(peers.stream().map(Voter::raftAddress).toList()));
+        return true;
     }
 
-    /** On a busy machine, loading the Raft client can take longer than a query may. */
-    private NavigableMap<Long, List<Voter>> askPeers(boolean hasLog) {
-        NavigableMap<Long, List<Voter>> answers = repair.generationsOf(peers);
-        for (int attempt = 1;
-                attempt < QUERY_ATTEMPTS && answers.isEmpty() && (hasLog || !isVoter());
-                attempt++) {
-            answers = repair.generationsOf(peers);
+    /** A voter without its log could vote twice, and a new cluster would reuse the chunks' ids. */
+    private void checkIsNew(List<Voter> running) {
+        cluster =
+                running.stream()
+                        .flatMap(peer -> repair.findStateOf(generation, peer).stream())
+                        .findFirst();
+        boolean exists =
+                generation > 0
+                        || known.isFounded()
+                        || cluster.filter(ControlState::isFounded).isPresent();
+        if (isVoter() && (exists || !config.bootstrap())) {
+            throw new NotReady(NO_LOG.formatted(files.directory()));
+        } else if (!isVoter() && cluster.isEmpty()) {
+            throw new NotReady(NO_ANSWER);
         }
-        return answers;
     }
 
     /**
@@ -203,93 +156,78 @@ public final class ControlPlaneStart {
      * @throws NotReady if it cannot start now
      */
     public Admission prepare() {
-        decide();
-        target.leader.ifPresent(this::withdraw);
+        try {
+            if (decide()) {
+                withdraw(leader.orElseThrow());
+            }
+        } catch (EngineException e) {
+            throw OperatorException.start(e);
+        }
         var branch =
                 new Branch(
-                        target.generation,
-                        target.cluster
-                                .map(ControlState::timeline)
-                                .orElseGet(repair::storedTimeline));
-        for (Inventory.Device device : disks.usable()) {
-            if (!branch.includes(device) && device.stamp().generation() == branch.generation()) {
-                files.noteDivergence(device);
-            }
-        }
+                        generation,
+                        cluster.map(ControlState::timeline).orElseGet(repair::storedTimeline));
+        disks.usable().stream()
+                .filter(each -> !branch.includes(each) && each.stamp().generation() == generation)
+                .forEach(files::noteDivergence);
         boolean isFormerNode =
                 repair.storedGeneration().isPresent()
-                        || files.mustRejoin()
+                        || leader.isPresent()
                         || known.isFounded()
-                        || target.cluster
-                                .filter(state -> state.nodes().containsKey(config.node()))
-                                .isPresent();
-        if (target.leader.isPresent()) {
+                        || isIn(cluster);
+        if (leader.isPresent()) {
             files.setRaftAside();
             LOG.info(
-                    "{} rejoins with an empty Raft log, and without a vote until it has caught up",
+                    "{} rejoins with an empty Raft log, and votes once it has caught up",
                     config.node());
         }
-        return new Admission(
-                OptionalLong.of(target.generation),
-                disks.foreign(device ->
-                        branch.includes(device) && !files.hasDiverged(device, branch.generation())),
-                isFormerNode);
+        Predicate<Inventory.Device> isUsed =
+                each ->
+                        branch.includes(each)
+                                && files.divergence(each.id(), generation).equals(Timeline.NONE);
+        return new Admission(OptionalLong.of(generation), disks.foreign(isUsed), isFormerNode);
+    }
+
+    private boolean isIn(Optional<ControlState> state) {
+        return state.filter(each -> each.nodes().containsKey(config.node())).isPresent();
     }
 
     /** Nodes that rejoin at the same time conflict, so this retries. */
-    private void withdraw(Voter leader) {
+    private void withdraw(Voter from) {
         for (int attempt = 1; ; attempt++) {
             try {
-                checkIsKnown(leader);
-                config = config.joining(repair.withdraw(target.generation, leader));
+                // A node that was removed must not return without the operator.
+                if (Files.notExists(files.rejoinMarker())
+                        && !isIn(Optional.of(repair.stateOf(generation, from)))) {
+                    throw OperatorException.start(UNKNOWN);
+                }
+                config = config.joining(repair.withdraw(generation, from));
                 // A leader that has changed its configuration has applied its whole log.
-                target =
-                        new Target(
-                                target.generation,
-                                Optional.of(repair.stateOf(target.generation, leader)),
-                                target.leader);
+                cluster = Optional.of(repair.stateOf(generation, from));
                 return;
             } catch (IOException e) {
                 if (attempt == WITHDRAW_ATTEMPTS) {
-                    throw new NotReady(
-                            "this node cannot rejoin yet ("
-                                    + e.getMessage()
-                                    + "); start a majority of the voters");
+                    throw new NotReady(e.getMessage() + ": " + NO_LEADER);
                 }
                 LockSupport.parkNanos(RETRY.toNanos());
-            } catch (EngineException e) {
-                throw OperatorException.start(e);
             }
-        }
-    }
-
-    /** A node that was removed must not return without the operator. */
-    private void checkIsKnown(Voter leader) throws IOException {
-        if (Files.notExists(files.rejoinMarker())
-                && !repair.stateOf(target.generation, leader).nodes().containsKey(config.node())) {
-            throw OperatorException.start(
-                    "the cluster was recovered, and does not know this node; unless it was removed, run 'ashlar node rejoin'");
         }
     }
 
     /** Prepares the devices that {@link #prepare} has admitted. No group may use them yet. */
     public void enter(List<ChunkDevice> working) {
-        boolean discards = files.read(files.rejoinMarker()).contains(DISCARD);
+        Map<DeviceId, StoredReplicas> opened = new HashMap<>();
+        working.forEach(device -> opened.put(device.id(), new StoredReplicas(device)));
         try {
             for (Inventory.Device device : disks.usable()) {
-                for (ChunkDevice opened : working) {
-                    if (opened.id().equals(device.id())) {
-                        var replicas = new StoredReplicas(opened);
-                        device.stamp()
-                                .enter(
-                                        target.generation,
-                                        disks.stampOf(device)::write,
-                                        () -> replicas.adopt(clusterState()));
-                        if (discards) {
-                            replicas.discardNewer(clusterState());
-                        }
-                    }
+                StoredReplicas replicas = opened.get(device.id());
+                if (replicas != null) {
+                    Runnable adopt = () -> replicas.adopt(clusterState());
+                    device.stamp().enter(generation, disks.stampOf(device)::write, adopt);
                 }
+            }
+            if (files.read(files.rejoinMarker()).contains(DISCARD)) {
+                opened.values().forEach(replicas -> replicas.discardNewer(clusterState()));
             }
         } catch (DeviceException e) {
             throw OperatorException.start(e);
@@ -297,25 +235,16 @@ public final class ControlPlaneStart {
     }
 
     private ControlState clusterState() {
-        if (target.cluster.isEmpty()) {
-            try {
-                target =
-                        new Target(
-                                target.generation,
-                                repair.readLog().map(StateExport::state),
-                                target.leader);
-            } catch (IOException e) {
-                LOG.warn("the Raft log cannot be read: {}", e.toString());
-            }
+        try {
+            cluster = cluster.isPresent() ? cluster : repair.readLog().map(StateExport::state);
+            return cluster.orElseThrow(() -> new IOException("it has no state"));
+        } catch (IOException e) {
+            throw new EngineException.LostLog(
+                    e.getMessage() + ": " + NO_LOG.formatted(files.directory()));
         }
-        return target.cluster.orElseThrow(() ->
-                new EngineException.LostLog(
-                        "the Raft log in "
-                                + files.raft()
-                                + " has no state for the recovered devices; stop the node, and run 'ashlar node rejoin'"));
     }
 
-    /** What the node knows of its cluster before it has a leader. */
+    /** The newest state on the node's data disks, or one that has only the cluster's id. */
     public ControlState known() {
         return known;
     }
@@ -325,7 +254,7 @@ public final class ControlPlaneStart {
     }
 
     public long generation() {
-        return target.generation;
+        return generation;
     }
 
     /** Whether the configuration makes it a voter; otherwise it joins as a listener. */
@@ -339,7 +268,7 @@ public final class ControlPlaneStart {
 
     /** Ends a rejoin once this process has registered; until then a restart repeats it. */
     public Runnable endRejoinWhenRegistered(MetadataClient metadata, ProcessId self) {
-        AtomicBoolean isRejoining = new AtomicBoolean(target.leader.isPresent());
+        AtomicBoolean isRejoining = new AtomicBoolean(leader.isPresent());
         return metadata.watch(
                 Runnable::run,
                 state -> {
@@ -355,27 +284,6 @@ public final class ControlPlaneStart {
             LOG.info("{} has rejoined", config.node());
         } catch (OperatorException e) {
             LOG.warn("{}", e.getMessage());
-        }
-    }
-
-    /**
-     * Whether a node has the Raft log of a founded cluster, or else a state export in a format
-     * version that is too old to serve.
-     *
-     * @throws OperatorException if the node runs
-     */
-    public static boolean mayHaveOldState(NodeConfiguration node, MetadataConfig config) {
-        var repair = new ControlPlaneRepair(config, List.of());
-        if (repair.storedGeneration().isEmpty()) {
-            return ExportDirectory.newestOf(node)
-                    .filter(export -> export.state().versions().isTooOldToServe())
-                    .isPresent();
-        }
-        try (NodeDirectory locked = node.openDirectory()) {
-            locked.withdrawNewClaim();
-            return repair.readLog().isPresent();
-        } catch (IOException _) {
-            return true; // the engine reports a damaged log when it starts
         }
     }
 }

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * control-state/outdated                  exists while the newest state could not be written
  * </pre>
  */
-final class ExportDirectory {
+public final class ExportDirectory {
     static final int KEPT = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(ExportDirectory.class);
@@ -47,7 +47,7 @@ final class ExportDirectory {
     }
 
     /** The newest readable export on any of a node's data disks. */
-    static Optional<StateExport> newestOf(NodeConfiguration configuration) {
+    public static Optional<StateExport> newestOf(NodeConfiguration configuration) {
         return configuration.dataDirectories().stream()
                 .flatMap(path -> new ExportDirectory(path).newest(configuration.cluster()).stream())
                 .max(StateExport.BY_AGE);

@@ -4,11 +4,12 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.ControlPlaneRepair;
 import io.ashlar.metadata.MetadataClient;
+import io.ashlar.metadata.MetadataConfig;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.node.exit.OperatorException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,18 +27,33 @@ import org.slf4j.LoggerFactory;
 public final class GenerationGuard {
     private static final Logger LOG = LoggerFactory.getLogger(GenerationGuard.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
+    private static final int QUERY_ATTEMPTS = 4;
 
     private final MetadataFiles files;
     private final ControlPlaneRepair repair;
-    private final List<Voter> peers;
+    private final Set<Voter> peers = new LinkedHashSet<>();
 
-    /**
-     * @param peers the other nodes, as the configuration and the last export have them
-     */
-    GenerationGuard(MetadataFiles files, ControlPlaneRepair repair, Collection<Voter> peers) {
-        this.peers = List.copyOf(peers);
+    /** Asks the founder of a recovery, the configured voters, and the nodes of the known state. */
+    GenerationGuard(
+            MetadataFiles files,
+            ControlPlaneRepair repair,
+            MetadataConfig config,
+            ControlState known) {
         this.files = files;
         this.repair = repair;
+        files.superseded().flatMap(MetadataFiles.Successor::founder).ifPresent(peers::add);
+        peers.addAll(config.voters());
+        known.nodes().forEach((id, node) -> peers.add(new Voter(id, node.addresses().raft())));
+        peers.removeIf(peer -> peer.node().equals(config.node()));
+    }
+
+    /** On a busy machine, loading the Raft client can take longer than a query may. */
+    NavigableMap<Long, List<Voter>> askPeers() {
+        NavigableMap<Long, List<Voter>> answers = repair.generationsOf(peers);
+        for (int attempt = 1; attempt < QUERY_ATTEMPTS && answers.isEmpty(); attempt++) {
+            answers = repair.generationsOf(peers);
+        }
+        return answers;
     }
 
     /**

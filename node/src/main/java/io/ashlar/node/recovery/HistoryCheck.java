@@ -8,6 +8,7 @@ import io.ashlar.metadata.recovery.Branch;
 import io.ashlar.metadata.state.ControlState;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,28 +26,21 @@ record HistoryCheck(NodeId self, ControlPlaneRepair repair, Branch own, LocalDis
     private static final int VIEWS_MAX = 4;
 
     /**
-     * Asks the leader, or else some of these nodes.
+     * Whether the node may continue with its Raft log; otherwise it must rejoin.
      *
-     * @throws NotReady if one has another history. The divergence is reported to its cluster first
+     * @throws NotReady if the leader, or else one of these nodes, has another history
      */
-    void checkPeers(List<Voter> running) {
-        if (own.timeline().segments().isEmpty()) {
-            return;
-        }
-        List<Voter> asked =
-                repair.leader(own.generation(), running)
-                        .map(List::of)
-                        .orElse(running.subList(0, Math.min(VIEWS_MAX, running.size())));
-        for (Voter peer : asked) {
-            try {
-                ControlState state = repair.stateOf(own.generation(), peer);
-                if (state.timeline().divergesFrom(own.timeline())) {
-                    throw report(peer, state);
+    boolean mayResume(List<Voter> running) {
+        List<Voter> some = running.subList(0, Math.min(VIEWS_MAX, running.size()));
+        if (!own.timeline().segments().isEmpty()) {
+            for (Voter peer : repair.leader(own.generation(), running).map(List::of).orElse(some)) {
+                Optional<ControlState> state = repair.findStateOf(own.generation(), peer);
+                if (state.isPresent() && state.get().timeline().divergesFrom(own.timeline())) {
+                    throw report(peer, state.get());
                 }
-            } catch (IOException e) {
-                LOG.debug("cannot read the state of {}: {}", peer, e.toString());
             }
         }
+        return !hasGoneBack(running);
     }
 
     private NotReady report(Voter peer, ControlState state) {
@@ -68,7 +62,7 @@ record HistoryCheck(NodeId self, ControlPlaneRepair repair, Branch own, LocalDis
     }
 
     /** Whether the Raft log lacks entries that this node is known to have committed. */
-    boolean hasGoneBack(List<Voter> running) {
+    private boolean hasGoneBack(List<Voter> running) {
         long exported =
                 disks.usable().stream()
                         .filter(own::includes)
@@ -88,6 +82,7 @@ record HistoryCheck(NodeId self, ControlPlaneRepair repair, Branch own, LocalDis
                 self,
                 last.getAsLong(),
                 committed);
+        repair.refuseDuplicate(own.generation(), running);
         return true;
     }
 }

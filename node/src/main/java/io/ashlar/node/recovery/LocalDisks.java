@@ -8,6 +8,7 @@ import io.ashlar.metadata.recovery.Inventory;
 import io.ashlar.metadata.recovery.RecoveryReport;
 import io.ashlar.metadata.recovery.SavedState;
 import io.ashlar.metadata.recovery.Stamp;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.devices.DeviceSet;
@@ -16,123 +17,74 @@ import io.ashlar.node.identity.NodeDirectory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/**
- * The stamps and state exports on a node's disks. Reading them opens no device.
- *
- * @param directories of the devices
- */
-record LocalDisks(List<Inventory.Device> devices, Map<DeviceId, Path> directories) {
+/** The stamps and state exports on a node's disks. Reading them opens no device. */
+final class LocalDisks {
+    final List<Inventory.Device> devices = new ArrayList<>();
+
+    private final Map<DeviceId, Path> directories = new HashMap<>();
+
+    /** Equal exports share one state in memory. */
+    private final Map<StateExport, StateExport> distinct = new HashMap<>();
 
     /**
      * @throws OperatorException if a disk is not this node's
      */
-    static LocalDisks read(
-            NodeConfiguration node, NodeDirectory directory, ControlPlaneRepair repair) {
+    LocalDisks(NodeConfiguration node, NodeDirectory directory, ControlPlaneRepair repair) {
         var files = new MetadataFiles(node.metadataDirectory());
-        Map<Path, Optional<SavedState>> exports = exportsOf(node);
-        OptionalLong logged = repair.storedGeneration();
-        Timeline acted = repair.storedTimeline();
-        List<Inventory.Device> devices = new ArrayList<>();
-        Map<DeviceId, Path> directories = new LinkedHashMap<>();
+        var logged = new Branch(repair.storedGeneration().orElse(-1), repair.storedTimeline());
         for (DeviceSet.Found found : DeviceSet.examine(node, directory)) {
             directories.put(found.id(), found.directory());
-            if (found.condition() != Inventory.Condition.USABLE) {
-                devices.add(
-                        new Inventory.Device(
-                                found.id(),
-                                found.condition(),
-                                found.description(),
-                                Stamp.of(0),
-                                Timeline.NONE,
-                                Optional.empty()));
-                continue;
-            }
             Path disk = node.diskOf(found.directory());
-            Optional<SavedState> export = exports.getOrDefault(disk, Optional.empty());
-            Stamp stamp = stampOf(found.directory(), disk, export);
-            Timeline timeline =
-                    export.filter(each -> each.export().generation() == stamp.generation())
-                            .map(each -> each.state().timeline())
-                            .orElse(Timeline.NONE);
-            // Exports lag, and may fail. The node's own timeline says where the device went on.
-            Timeline later = files.divergence(found.id(), stamp.generation());
-            if (later.segments().isEmpty() && logged.equals(OptionalLong.of(stamp.generation()))) {
-                later = acted;
-            }
-            if (later.index() > timeline.index() && !later.divergesFrom(timeline)) {
-                timeline = later;
-            }
+            boolean isUsable = found.condition() == Inventory.Condition.USABLE;
+            Optional<SavedState> export = isUsable ? exportOn(disk, node) : Optional.empty();
+            Branch exported = export.map(SavedState::branch).orElse(new Branch(0, Timeline.NONE));
+            Stamp stamp = isUsable ? stampOf(found.directory(), disk, exported) : Stamp.of(0);
+            var diverged =
+                    new Branch(
+                            stamp.generation(), files.divergence(found.id(), stamp.generation()));
+            // Exports lag, and may fail. The node's timeline says how the device has continued.
+            Branch branch = new Branch(stamp.generation(), Timeline.NONE).or(exported);
+            branch = branch.or(diverged.timeline().segments().isEmpty() ? logged : diverged);
             devices.add(
                     new Inventory.Device(
                             found.id(),
                             found.condition(),
                             found.description(),
                             stamp,
-                            timeline,
+                            branch.timeline(),
                             export));
         }
-        return new LocalDisks(devices, directories);
     }
 
-    /** Before format version 6, a recovery left no stamps, but exports of its generation. */
-    private static Stamp stampOf(Path device, Path disk, Optional<SavedState> export) {
+    /** Releases up to 0.7.0 left no stamps in a recovery, but exports of its generation. */
+    private static Stamp stampOf(Path device, Path disk, Branch exported) {
         boolean hasStamps = new StampFile(disk).read().isPresent();
-        return new StampFile(device)
-                .read()
-                .orElse(
-                        Stamp.of(
-                                hasStamps
-                                        ? 0
-                                        : export.map(each -> each.export().generation())
-                                                .orElse(0L)));
+        return new StampFile(device).read().orElse(Stamp.of(hasStamps ? 0 : exported.generation()));
     }
 
-    /** Equal exports share one state in memory. */
-    private static Map<Path, Optional<SavedState>> exportsOf(NodeConfiguration node) {
-        Map<Branch, StateExport> distinct = new HashMap<>();
-        Map<Path, Optional<SavedState>> exports = new HashMap<>();
+    private Optional<SavedState> exportOn(Path disk, NodeConfiguration node) {
+        var directory = new ExportDirectory(disk);
         String origin = "a state export on node " + node.node().value();
-        for (Path disk : node.dataDirectories()) {
-            var directory = new ExportDirectory(disk);
-            exports.put(
-                    disk,
-                    directory
-                            .newest(node.cluster())
-                            .map(export ->
-                                    export.state().timeline().segments().isEmpty()
-                                            ? export
-                                            : distinct.computeIfAbsent(
-                                                    new Branch(
-                                                            export.generation(),
-                                                            export.state().timeline()),
-                                                    _ -> export))
-                            .map(export ->
-                                    new SavedState(export, origin, directory.isOutdated(export))));
-        }
-        return exports;
+        return directory
+                .newest(node.cluster())
+                .map(export -> distinct.computeIfAbsent(export, _ -> export))
+                .map(export -> new SavedState(export, origin, directory.isOutdated(export)));
     }
 
-    /**
-     * A disk's further parts come before its first, whose stamp ends the fallback to its exports.
-     */
+    /** A disk's first device comes last, because its stamp ends the fallback to the exports. */
     List<Inventory.Device> usable() {
         return devices.reversed().stream().filter(Inventory.Device::isUsable).toList();
     }
 
-    Optional<StateExport> newestExport() {
-        return devices.stream()
-                .flatMap(each -> each.export().stream())
-                .map(SavedState::export)
-                .max(StateExport.BY_AGE);
+    Optional<ControlState> newestState() {
+        return distinct.keySet().stream().max(StateExport.BY_AGE).map(StateExport::state);
     }
 
     StampFile stampOf(Inventory.Device device) {
@@ -141,13 +93,12 @@ record LocalDisks(List<Inventory.Device> devices, Map<DeviceId, Path> directorie
 
     /** The devices that are not selected, each with a description for health. */
     Map<DeviceId, String> foreign(Predicate<Inventory.Device> isSelected) {
+        String text = "it belongs to another history than the cluster, and has ";
         return usable().stream()
                 .filter(isSelected.negate())
                 .collect(
                         Collectors.toMap(
                                 Inventory.Device::id,
-                                each ->
-                                        "it belongs to another history than the cluster, and has "
-                                                + RecoveryReport.contents(each.export())));
+                                each -> text + RecoveryReport.contents(each.export())));
     }
 }

@@ -9,13 +9,18 @@ import io.ashlar.metadata.ControlPlaneRepair;
 import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.recovery.Inventory;
+import io.ashlar.metadata.recovery.RecoveryFiles;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.exit.OperatorException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileOwnerAttributeView;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -53,6 +58,19 @@ public record MetadataFiles(Path directory) {
     /** The first state of a new generation, from {@code ashlar recovery start}. */
     Path recoveredState() {
         return directory.resolve("recovered-state");
+    }
+
+    /** Gives the file to the node's user. */
+    void writeRecoveredState(ControlState state) {
+        change(() -> {
+            byte[] bytes = RecoveryFiles.encode(new StateExport(state, 0, 0));
+            DurableFile.write(recoveredState(), bytes, DurableFile.PRIVATE);
+            Files.getFileAttributeView(
+                            recoveredState(),
+                            FileOwnerAttributeView.class,
+                            LinkOption.NOFOLLOW_LINKS)
+                    .setOwner(Files.getOwner(directory));
+        });
     }
 
     boolean mustRejoin() {
@@ -93,30 +111,17 @@ public record MetadataFiles(Path directory) {
 
     /** Timelines are trimmed, so a divergence would not be detected for ever without this. */
     void noteDivergence(Inventory.Device device) {
-        try {
-            Path record = divergenceDirectory(device.id(), device.stamp().generation());
-            ControlPlaneRepair.storeTimeline(Files.createDirectories(record), device.timeline());
-            DurableFile.fsyncDirectory(directory);
-        } catch (IOException e) {
-            throw failure(e);
-        }
-    }
-
-    boolean hasDiverged(Inventory.Device device, long generation) {
-        return Files.exists(divergenceDirectory(device.id(), generation));
+        Path record = divergenceDirectory(device.id(), device.stamp().generation());
+        change(() ->
+                ControlPlaneRepair.storeTimeline(
+                        Files.createDirectories(record), device.timeline()));
     }
 
     /** Leaves no Raft directory. The former one is kept. */
     void setRaftAside() {
-        try {
-            if (Files.exists(raft())) {
-                Files.move(
-                        raft(),
-                        directory.resolve("raft.before-" + WallClock.system().millis()),
-                        StandardCopyOption.ATOMIC_MOVE);
-            }
-        } catch (IOException e) {
-            throw failure(e);
+        Path aside = directory.resolve("raft.before-" + WallClock.system().millis());
+        if (Files.exists(raft())) {
+            change(() -> Files.move(raft(), aside, StandardCopyOption.ATOMIC_MOVE));
         }
         delete(directory.resolve(NodeConfiguration.BOOTSTRAP_MARKER));
     }
@@ -124,35 +129,38 @@ public record MetadataFiles(Path directory) {
     /** Empty if the marker does not exist. */
     String read(Path marker) {
         try {
-            return Files.exists(marker)
-                    ? Files.readString(marker, StandardCharsets.ISO_8859_1)
-                    : "";
+            return Files.exists(marker) ? Files.readString(marker) : "";
         } catch (IOException e) {
             throw failure(e);
         }
     }
 
     void write(Path marker, String text) {
-        try {
-            DurableFile.write(
-                    marker, text.getBytes(StandardCharsets.ISO_8859_1), DurableFile.PRIVATE);
-        } catch (IOException e) {
-            throw failure(e);
-        }
+        change(() ->
+                DurableFile.write(
+                        marker, text.getBytes(StandardCharsets.UTF_8), DurableFile.PRIVATE));
     }
 
-    /** Also fsyncs the directory, and with it earlier renames. */
     void delete(Path file) {
+        change(() -> Files.deleteIfExists(file));
+    }
+
+    interface Change {
+        void run() throws IOException;
+    }
+
+    /** Also fsyncs the directory. */
+    void change(Change change) {
         try {
-            Files.deleteIfExists(file);
+            change.run();
             DurableFile.fsyncDirectory(directory);
         } catch (IOException e) {
             throw failure(e);
         }
     }
 
-    OperatorException failure(IOException e) {
+    private OperatorException failure(IOException e) {
         return OperatorException.start(
-                directory + " cannot be written: " + Reason.of(e) + "; check its disk and mode", e);
+                directory + " cannot be used: " + Reason.of(e) + "; check its disk and mode", e);
     }
 }

@@ -15,22 +15,19 @@ import io.ashlar.metadata.recovery.Inventory;
 import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.recovery.SavedState;
 import io.ashlar.metadata.recovery.Survey;
-import io.ashlar.metadata.recovery.SurveyCodec;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
 import io.ashlar.node.configuration.NodeConfiguration;
-import io.ashlar.node.configuration.Security;
 import io.ashlar.node.devices.Admission;
 import io.ashlar.node.devices.DeviceSet;
 import io.ashlar.node.exit.OperatorException;
 import io.ashlar.replication.service.StoredReplicas;
-import io.ashlar.security.NodeIdentity;
-import io.ashlar.security.TlsDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -42,7 +39,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +52,8 @@ public final class RecoverySteps implements LocalRecovery {
     /** How long a node waits for the next step. It includes the slowest survey, and the prompt. */
     private static final Duration PAUSE_MAX = Duration.ofMinutes(30);
 
+    private static final String REPEAT = "repeat 'ashlar recovery start'";
+
     private final NodeConfiguration configuration;
 
     private final Supplier<ControlPlaneStart> reader;
@@ -64,7 +62,7 @@ public final class RecoverySteps implements LocalRecovery {
 
     private ControlPlaneStart start;
     private Optional<UUID> run = Optional.empty();
-    private long lastStepNanos;
+    private long deadlineNanos;
     private boolean isLeaving;
 
     /**
@@ -121,9 +119,7 @@ public final class RecoverySteps implements LocalRecovery {
 
     private static ControlException superseded() {
         return ControlException.conflict(
-                "stale",
-                "the node has restarted, or another recovery has begun",
-                "repeat 'ashlar recovery start'");
+                "stale", "it has restarted, or is in another recovery", REPEAT);
     }
 
     public synchronized boolean isAsked() {
@@ -137,7 +133,7 @@ public final class RecoverySteps implements LocalRecovery {
      * @throws NotReady with the reason to stay
      */
     public synchronized boolean mayLeave(boolean hasLostLog) {
-        if (run.isPresent() && clock.nanos() - lastStepNanos < PAUSE_MAX.toNanos()) {
+        if (run.isPresent() && clock.nanos() - deadlineNanos < 0) {
             throw new NotReady(
                     "this node has stopped for a recovery; let 'ashlar recovery start' finish, repeat it, or restart the node");
         }
@@ -146,7 +142,7 @@ public final class RecoverySteps implements LocalRecovery {
             run = Optional.empty();
             start = reader.get();
         }
-        isLeaving = !start.decide() || !hasLostLog || wasStopped;
+        isLeaving = start.decide() || !hasLostLog || wasStopped;
         return isLeaving;
     }
 
@@ -161,42 +157,34 @@ public final class RecoverySteps implements LocalRecovery {
         } else if (!run.equals(Optional.ofNullable(step.run())) || run.isEmpty()) {
             throw superseded();
         }
-        lastStepNanos = clock.nanos() - PAUSE_MAX.toNanos();
-        Set<DeviceId> listed =
-                Objects.requireNonNullElse(step.devices(), List.<UUID>of()).stream()
-                        .map(DeviceId::new)
-                        .collect(Collectors.toSet());
+        Set<DeviceId> listed = new HashSet<>();
+        Optional.ofNullable(step.devices())
+                .ifPresent(all -> all.forEach(id -> listed.add(new DeviceId(id))));
         try {
-            switch (String.valueOf(step.step())) {
-                case "inventory" -> {
-                    start = reader.get();
-                    return continuing(SurveyCodec.encode(inventory()));
-                }
-                case "survey" -> {
-                    return continuing(SurveyCodec.encode(survey(listed)));
-                }
-                case "stamp" -> {
-                    return continuing(stamp(step, listed));
-                }
-                case "begin" -> begin(step, listed);
-                case "end" -> {}
-                default ->
-                        throw ControlException.invalid(
-                                "there is no step '" + step.step() + "'",
-                                "use 'ashlar recovery start'");
-            }
-            return new byte[0];
+            Object found = take(step, listed);
+            boolean isLast = Set.of("begin", "end").contains(step.step());
+            deadlineNanos = clock.nanos() + (isLast ? 0 : PAUSE_MAX.toNanos());
+            return SurveyJson.mapper().writeValueAsBytes(found);
         } catch (OperatorException | DeviceException e) {
-            throw ControlException.conflict(
-                    "device",
-                    String.valueOf(e.getMessage()),
-                    "then repeat 'ashlar recovery start'");
+            throw ControlException.conflict("device", "" + e.getMessage(), REPEAT);
         }
     }
 
-    private byte[] continuing(byte[] reply) {
-        lastStepNanos = clock.nanos();
-        return reply;
+    private Object take(Schemas.RecoveryStep step, Set<DeviceId> listed) {
+        switch (ControlException.required(step.step(), "step")) {
+            case "inventory" -> {
+                start = reader.get();
+                return inventory();
+            }
+            case "survey" -> {
+                return survey(listed);
+            }
+            case "stamp" -> stamp(step, listed);
+            case "begin" -> start.files.change(() -> begin(step, listed));
+            case "end" -> {}
+            default -> throw ControlException.invalid("there is no such step", REPEAT);
+        }
+        return true;
     }
 
     private NodeRecord record(SequencedMap<DeviceId, Long> sizes) {
@@ -205,12 +193,8 @@ public final class RecoverySteps implements LocalRecovery {
 
     /** The newest state that this node has, for its status. */
     public synchronized ControlState newestState() {
-        return inventory()
-                .states()
-                .map(SavedState::export)
-                .max(StateExport.BY_AGE)
-                .map(StateExport::state)
-                .orElse(start.known());
+        ControlState exported = start.known();
+        return exported.isFounded() ? exported : log().map(SavedState::state).orElse(exported);
     }
 
     private Inventory inventory() {
@@ -218,7 +202,7 @@ public final class RecoverySteps implements LocalRecovery {
                 record(new LinkedHashMap<>()),
                 log(),
                 start.repair.storedTimeline(),
-                start.disks.devices());
+                start.disks.devices);
     }
 
     private Optional<SavedState> log() {
@@ -251,35 +235,24 @@ public final class RecoverySteps implements LocalRecovery {
                         OptionalLong.empty(),
                         start.disks.foreign(each -> listed.contains(each.id())),
                         true);
+        String key = start.config().credentials().map(own -> own.identity().key()).orElse("");
         try (DeviceSet opened = devices.apply(admission)) {
             List<Survey.Replica> replicas =
                     opened.working().parallelStream()
                             .flatMap(device ->
                                     new StoredReplicas(device).survey(listed::contains).stream())
                             .toList();
-            return new Survey(record(opened.capacities()), key(), replicas);
+            return new Survey(record(opened.capacities()), key, replicas);
         }
     }
 
-    private String key() {
-        return configuration.security() instanceof Security.Tls tls
-                ? new TlsDirectory(tls.directory())
-                        .findNodeKeys()
-                        .map(keys -> NodeIdentity.fingerprint(keys.getPublic()))
-                        .orElse("")
-                : "";
-    }
-
-    private byte[] stamp(Schemas.RecoveryStep step, Set<DeviceId> listed) {
-        var founder =
-                new Voter(
-                        new NodeId(ControlException.required(step.founder(), "founder")),
-                        ControlException.required(step.founderRaft(), "founderRaft"));
+    private void stamp(Schemas.RecoveryStep step, Set<DeviceId> listed) {
+        var founder = new NodeId(ControlException.required(step.founder(), "founder"));
+        String raft = ControlException.required(step.founderRaft(), "founderRaft");
         long generation = ControlException.required(step.generation(), "generation");
         // First, so that the node cannot run in its former generation with some devices stamped.
-        start.files.supersede(generation, founder);
+        start.files.supersede(generation, new Voter(founder, raft));
         stampDevices(generation, listed);
-        return new byte[0];
     }
 
     private void stampDevices(long generation, Set<DeviceId> listed) {
@@ -293,24 +266,19 @@ public final class RecoverySteps implements LocalRecovery {
     }
 
     /** Makes this node the only voter of the new generation. */
-    private void begin(Schemas.RecoveryStep step, Set<DeviceId> listed) {
+    private void begin(Schemas.RecoveryStep step, Set<DeviceId> listed) throws IOException {
         MetadataFiles files = start.files;
-        try {
-            ControlState state = RecoveryFiles.readExport(files.recoveredState()).state();
-            long generation = state.recovery().generation();
-            if (!Objects.equals(step.generation(), generation)) {
-                throw superseded();
-            }
-            Path draft = files.directory().resolve("raft.draft-" + generation);
-            new ControlPlaneRepair(start.config().withDirectory(draft), List.of()).createLog(state);
-            stampDevices(generation, listed);
-
-            files.deleteMarkers();
-            files.setRaftAside();
-            Files.move(draft, files.raft(), StandardCopyOption.ATOMIC_MOVE);
-            files.delete(files.recoveredState());
-        } catch (IOException e) {
-            throw files.failure(e);
+        ControlState state = RecoveryFiles.readExport(files.recoveredState()).state();
+        long generation = state.recovery().generation();
+        if (!Objects.equals(step.generation(), generation)) {
+            throw superseded();
         }
+        Path draft = files.directory().resolve("raft.draft-" + generation);
+        new ControlPlaneRepair(start.config().withDirectory(draft), List.of()).createLog(state);
+        stampDevices(generation, listed);
+        files.deleteMarkers();
+        files.setRaftAside();
+        Files.move(draft, files.raft(), StandardCopyOption.ATOMIC_MOVE);
+        Files.delete(files.recoveredState());
     }
 }

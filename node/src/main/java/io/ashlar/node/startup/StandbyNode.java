@@ -7,6 +7,7 @@ import io.ashlar.control.checks.conditions.Subjects;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.Environment;
 import io.ashlar.control.tasks.Task;
+import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.devices.DeviceSet;
 import io.ashlar.node.exit.OperatorException;
@@ -106,7 +107,7 @@ final class StandbyNode {
                 modes.restart();
                 return Task.END;
             }
-        } catch (NotReady | OperatorException e) {
+        } catch (NotReady | OperatorException | EngineException e) {
             note(String.valueOf(e.getMessage()));
         }
         long nanos = 10 * (components.env.nanos() - began);

@@ -4,7 +4,6 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.time.Clock;
 import io.ashlar.control.core.LocalRaft;
 import io.ashlar.metadata.MetadataClient;
-import io.ashlar.metadata.access.Access;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.failover.TimerChoice;
 import io.ashlar.metadata.model.Command;
@@ -27,12 +26,7 @@ record StoredMetadata(ControlState state, TimerChoice timerChoice) implements Me
      */
     StoredMetadata(ControlState stored, Clock clock) {
         this(
-                stored.withAccess(
-                        new Access(
-                                stored.access().tokens(),
-                                new TreeMap<>(),
-                                stored.access().revokedKeys(),
-                                stored.access().sso())),
+                stored.withAccess(stored.access().withNodeKeys(new TreeMap<>())),
                 new TimerChoice(clock));
     }
 

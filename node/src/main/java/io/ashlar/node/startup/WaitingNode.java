@@ -8,12 +8,16 @@ import io.ashlar.control.cluster.UpgradeWait;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.Environment;
 import io.ashlar.http.client.HttpPeers;
+import io.ashlar.metadata.ControlPlaneRepair;
 import io.ashlar.metadata.healing.VoterLoop;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.identity.BootId;
 import io.ashlar.node.identity.NodeDirectory;
 import io.ashlar.node.recovery.ControlPlaneStart;
+import io.ashlar.node.recovery.ExportDirectory;
+import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,8 +40,24 @@ record WaitingNode(
     static boolean hasOldData(NodeConfiguration configuration) {
         return NodeDirectory.storedFormat(configuration.metadataDirectory())
                         < FormatVersion.PREVIOUS.number()
-                && ControlPlaneStart.mayHaveOldState(
-                        configuration, ControlPlane.configOf(configuration, Optional.empty()));
+                && mayHaveOldState(configuration);
+    }
+
+    /** The Raft log of a founded cluster, or else a state export that is too old to serve. */
+    private static boolean mayHaveOldState(NodeConfiguration node) {
+        var repair =
+                new ControlPlaneRepair(ControlPlane.configOf(node, Optional.empty()), List.of());
+        if (repair.storedGeneration().isEmpty()) {
+            return ExportDirectory.newestOf(node)
+                    .filter(export -> export.state().versions().isTooOldToServe())
+                    .isPresent();
+        }
+        try (NodeDirectory locked = node.openDirectory()) {
+            locked.withdrawNewClaim();
+            return repair.readLog().isPresent();
+        } catch (IOException _) {
+            return true; // the engine reports a damaged log when it starts
+        }
     }
 
     void start() {

@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.chunkstore.IndexLink;
+import io.ashlar.common.VolumeId;
 import io.ashlar.common.files.DataDirectory;
 import io.ashlar.metadata.ControlPlaneRepair;
 import io.ashlar.metadata.MetadataConfig;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.recovery.Branch;
 import io.ashlar.metadata.recovery.Inventory;
-import io.ashlar.metadata.recovery.SurveyCodec;
+import io.ashlar.metadata.recovery.SavedState;
+import io.ashlar.metadata.recovery.Stamp;
+import io.ashlar.metadata.recovery.Survey;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.node.configuration.ConfigurationFile;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.identity.NodeDirectory;
@@ -71,6 +76,48 @@ final class InventoryTest {
     }
 
     @Test
+    void inventoriesAndSurveysArriveAsTheyWereSent() {
+        NodeRecord node = metadata.state().nodes().firstEntry().getValue();
+        Optional<SavedState> export =
+                Optional.of(
+                        new SavedState(new StateExport(metadata.state(), 1, 2), "an export", true));
+        var timeline = new Timeline(List.of(new Timeline.Segment(1, 2, -3)), 4);
+        var device =
+                new Inventory.Device(
+                        node.devices().getFirst(),
+                        Inventory.Condition.FAILED,
+                        "a reason",
+                        Stamp.of(5).planning(6),
+                        timeline,
+                        export);
+        var inventory = new Inventory(node, export, timeline, List.of(device, device));
+        var layer = new Survey.Layer(new VolumeId(1), 2, 3, true);
+        var survey =
+                new Survey(
+                        node,
+                        "key",
+                        List.of(
+                                new Survey.Replica(
+                                        OneNode.GROUP,
+                                        device.id(),
+                                        1,
+                                        3,
+                                        2,
+                                        true,
+                                        List.of(layer),
+                                        4)));
+
+        for (Object sent : List.of(inventory, survey)) {
+            assertThat(
+                            SurveyJson.mapper()
+                                    .readValue(
+                                            SurveyJson.mapper().writeValueAsBytes(sent),
+                                            sent.getClass()))
+                    .isEqualTo(sent);
+        }
+    }
+
+    @Test
     void aWitnessThatMustRejoinHasNoLog() throws IOException {
         String text =
                 """
@@ -102,13 +149,15 @@ final class InventoryTest {
                                 throw new AssertionError("an inventory opens no device");
                             },
                             System::nanoTime);
-            return SurveyCodec.readInventory(
-                    steps.take(
-                            Schemas.RecoveryStep.builder()
-                                    .step("inventory")
-                                    .cluster(node.cluster())
-                                    .run(new UUID(1, 1))
-                                    .build()));
+            return SurveyJson.mapper()
+                    .readValue(
+                            steps.take(
+                                    Schemas.RecoveryStep.builder()
+                                            .step("inventory")
+                                            .cluster(node.cluster())
+                                            .run(new UUID(1, 1))
+                                            .build()),
+                            Inventory.class);
         }
     }
 
