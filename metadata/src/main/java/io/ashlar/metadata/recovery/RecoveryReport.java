@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Describes what a recovery keeps and loses. */
@@ -47,10 +48,18 @@ public final class RecoveryReport {
                 nodes(list.nodes.stream().map(each -> each.node().id()).toList()),
                 list.devices.size());
         list.missing.values().forEach(each -> add("Lost: %s", each));
-        list.branches.stream()
-                .filter(other -> !other.equals(list.branch))
-                .forEach(
-                        other -> add("Foreign, and left unchanged: %s", branch(other, list.nodes)));
+        for (Branch other : list.branches) {
+            // An interrupted recovery leaves devices that belong to both.
+            String foreign =
+                    places(
+                            list.nodes,
+                            each -> other.includes(each) && !list.devices.contains(each.id()));
+            if (!foreign.isEmpty()) {
+                add(
+                        "Foreign, and left unchanged: %s: %s",
+                        foreign, contents(other.newestState(list.nodes, Optional.empty())));
+            }
+        }
         for (Inventory node : list.nodes) {
             NodeRecord known = saved.state().nodes().get(node.node().id());
             node.usable()
@@ -111,21 +120,25 @@ public final class RecoveryReport {
         }
     }
 
-    /** Names a node if all its devices belong to the branch, and else these devices. */
     static String branch(Branch branch, List<Inventory> nodes) {
+        return places(nodes, branch::includes)
+                + ": "
+                + contents(branch.newestState(nodes, Optional.empty()));
+    }
+
+    /** Names a node if all its devices are selected, and else the selected devices. */
+    private static String places(List<Inventory> nodes, Predicate<Inventory.Device> isSelected) {
         List<String> places = new ArrayList<>();
         for (Inventory node : nodes) {
             String name = "node " + node.node().id().value();
-            List<Inventory.Device> own = node.usable().filter(branch::includes).toList();
+            List<Inventory.Device> own = node.usable().filter(isSelected).toList();
             if (!own.isEmpty() && own.size() == node.usable().count()) {
                 places.add(name);
             } else {
                 own.forEach(each -> places.add("device " + each.id() + " of " + name));
             }
         }
-        return String.join(", ", places)
-                + ": "
-                + contents(branch.newestState(nodes, Optional.empty()));
+        return String.join(", ", places);
     }
 
     /** For users: what a history with this state may have. */

@@ -251,6 +251,17 @@ class RecoveryProposalTest {
     }
 
     @Test
+    void aListedDeviceIsNotReportedAsForeignIfItAlsoBelongsToTheOtherHistory() {
+        Inventory founder = node(2, recovered(), Stamp.of(0).planning(NOW));
+        var nodes = new Nodes(node(1), founder, node(3));
+
+        assertThat(propose(nodes, "1").report()).doesNotContain("Foreign");
+        assertThat(nodes.opened).containsExactlyInAnyOrder(deviceOf(1), deviceOf(2));
+        assertThat(propose(nodes, "2").report()).contains("Foreign, and left unchanged: node 1: ");
+        assertThat(nodes.opened).containsExactly(deviceOf(2));
+    }
+
+    @Test
     void aDeviceThatWasUsedAgainHasLeftThePlannedGeneration() {
         List<Stamp> written = new ArrayList<>();
         Stamp.of(0).planning(NOW).enter(0, written::add, () -> written.add(null));
