@@ -69,7 +69,7 @@ final class RestoredClusterTest {
         Path file = Files.write(directory.resolve("state"), export);
         assertThat(RecoveryFiles.readExport(file).state().recovery()).isEqualTo(held);
 
-        run.discardNewerData();
+        assertThat(run.discardNewerData()).isTrue();
         run.cluster.cutAllPower();
         run.cluster.world().runFor(20 * SECOND);
 

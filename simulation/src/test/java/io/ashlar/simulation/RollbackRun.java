@@ -16,8 +16,12 @@ import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.healing.HealingRules;
+import io.ashlar.metadata.recovery.Branch;
+import io.ashlar.metadata.recovery.Inventory;
+import io.ashlar.metadata.recovery.Stamp;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.GroupStatus;
 import io.ashlar.replication.PgReply;
@@ -33,6 +37,7 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -300,9 +305,16 @@ final class RollbackRun {
                 });
     }
 
-    /** The operator keeps the cluster's side; all replicas must then become equal. */
-    void discardNewerData() {
+    /**
+     * The operator keeps the cluster's side; all replicas must then become equal.
+     *
+     * @return false if that is impossible, because a group has only members on foreign devices
+     */
+    boolean discardNewerData() {
         for (Set<NodeId> nodes = reported(); !nodes.isEmpty(); nodes = reported()) {
+            if (cluster.newest().placementGroups().values().stream().anyMatch(this::isForeign)) {
+                return false;
+            }
             nodes.forEach(this::discardOn);
             cluster.world().runFor(10 * SECOND);
         }
@@ -314,6 +326,7 @@ final class RollbackRun {
             cluster.convergence().scrubEverything(CONVERGE_NANOS);
         }
         cluster.invariants().checkReplicasEqual();
+        return true;
     }
 
     void releaseVolumes() {
@@ -325,12 +338,38 @@ final class RollbackRun {
         cluster.submit(new ClusterCommand.FinishRecovery());
     }
 
+    private boolean isForeign(PgConfig group) {
+        List<SimDisk> disks =
+                group.members().values().stream()
+                        .map(member -> cluster.disk(member.device()))
+                        .filter(disk -> disk != null && !disk.hasFailed())
+                        .toList();
+        return !disks.isEmpty() && disks.stream().allMatch(this::isForeign);
+    }
+
+    /** No recovery has stamped it, so the timeline of its node decides. */
+    private boolean isForeign(SimDisk disk) {
+        long generation = cluster.newest().recovery().generation();
+        var device =
+                new Inventory.Device(
+                        disk.id(),
+                        Inventory.Condition.USABLE,
+                        "/data",
+                        Stamp.of(generation),
+                        cluster.simNode(disk.node()).history().stored(),
+                        Optional.empty());
+        return !new Branch(generation, cluster.newest().timeline()).includes(device);
+    }
+
+    /** The node rejoins. Its foreign devices are wiped, and its kept replicas are discarded. */
     private void discardOn(NodeId node) {
         SimNode machine = cluster.simNode(node);
         cluster.kill(node);
-        boolean hasDiverged = cluster.newest().timeline().divergesFrom(machine.history().stored());
-        for (SimDisk disk : machine.disks()) {
-            if (!disk.hasFailed()) {
+        for (int i = 0; i < machine.disks().size(); i++) {
+            SimDisk disk = machine.disks().get(i);
+            if (isForeign(disk)) {
+                machine.replaceDisk(i);
+            } else if (!disk.hasFailed()) {
                 OfflineReplicas.of(disk, offlineProcess(node)).discardNewer(cluster.newest());
             }
         }

@@ -42,7 +42,7 @@ final class RollbackTest {
         RollbackRun run = restoredWitness(PgRules.ALL, false);
 
         assertThat(run.healAndCheck()).containsExactly(SECOND_SERVER);
-        run.discardNewerData();
+        assertThat(run.discardNewerData()).isTrue();
         assertThat(run.cluster.newest().history().diverged()).isEmpty();
     }
 
@@ -75,7 +75,7 @@ final class RollbackTest {
         RollbackRun run = restoredServer(PgRules.ALL, false);
 
         assertThat(run.healAndCheck()).containsExactly(SECOND_SERVER);
-        run.discardNewerData();
+        assertThat(run.discardNewerData()).isTrue();
         assertViolated(restoredServer(PgRules.without(Rule.KEEP_NEWER), false));
         assertViolated(restoredServer(PgRules.without(Rule.STORE_COMMIT_POINT), false));
     }
