@@ -2,26 +2,22 @@ package io.ashlar.simulation;
 
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.PgId;
-import io.ashlar.common.ProcessId;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.Member;
-import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.recovery.RecoveryPlan;
+import io.ashlar.metadata.recovery.RecoveryProposal;
 import io.ashlar.metadata.recovery.SavedState;
 import io.ashlar.metadata.recovery.Survey;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.StateExport;
-import io.ashlar.replication.service.StoredReplicas;
 import io.ashlar.simulation.check.Violation;
-import io.ashlar.simulation.world.SimDisk;
-import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimWorld;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Stops all nodes in the middle of a run, and recovers the cluster from its newest state and a
@@ -36,13 +32,9 @@ record Recoveries(SimulatedCluster cluster) {
         cluster.invariants().cost().onHistoryLost();
         SimWorld world = cluster.world();
         world.trace("--- the cluster is recovered");
-        List<StoredReplicas> opened = new ArrayList<>();
-        List<Survey> surveys = new ArrayList<>();
         cluster.simNodes().forEach(SimNode::kill);
-        for (SimNode node : cluster.simNodes()) {
-            cluster.replaceFailedDisks(node.id());
-            surveys.add(survey(node, opened));
-        }
+        cluster.nodes().forEach(cluster::replaceFailedDisks);
+        var stopped = new OfflineCluster(cluster, cluster.nodes());
         long millis = WALL_CLOCK_MILLIS + world.nowNanos() / SimWorld.MILLI;
         // An exported state counts as old, so that volumes are held and nothing is freed.
         var saved =
@@ -50,6 +42,9 @@ record Recoveries(SimulatedCluster cluster) {
                         new StateExport(cluster.newest(), millis, 1),
                         "the log",
                         world.random().chance(0.5));
+        RecoveryProposal proposal = stopped.propose(saved, millis, Set.of());
+        // The proposal names volumes, but the loss of cached writes is excused by group.
+        List<Survey> surveys = stopped.surveys();
         RecoveryPlan plan = new RecoveryPlan(saved, surveys, millis);
         List<PgId> withLoss =
                 plan.groupsWithLoss().stream()
@@ -64,6 +59,9 @@ record Recoveries(SimulatedCluster cluster) {
             world.trace("the operator accepts no data loss, and starts the nodes as they are");
             return;
         }
+        if (!proposal.missingConsents().isEmpty()) {
+            throw new Violation("recovery", "all disks were surveyed, but: " + proposal.report());
+        }
         ControlState state = plan.state();
         state.recovery()
                 .held()
@@ -73,8 +71,7 @@ record Recoveries(SimulatedCluster cluster) {
                         cluster.grafter().ifPresent(operator -> operator.forgetContents(volume));
                     }
                 });
-        cluster.log().beginGeneration(state);
-        opened.forEach(replicas -> replicas.adopt(state));
+        proposal.apply();
         if (state.recovery().isOpen()) {
             cluster.submit(
                     cluster.log()
@@ -122,19 +119,5 @@ record Recoveries(SimulatedCluster cluster) {
         Pool pool = Objects.requireNonNull(cluster.newest().pools().get(group.pool()));
         int count = Math.max(replica.groupCount(), pool.striping().initial());
         return replica.group().equals(new PgId(group.pool(), group.index() % count));
-    }
-
-    private Survey survey(SimNode node, List<StoredReplicas> opened) {
-        NodeRecord record = node.record();
-        var process =
-                new SimProcess(cluster.world(), new ProcessId(node.id(), 0), record.bootId(), 0);
-        List<Survey.Replica> found = new ArrayList<>();
-        for (SimDisk disk : List.copyOf(node.disks())) {
-            disk.setFull(false, false);
-            cluster.invariants().reloaded(disk);
-            opened.add(OfflineReplicas.of(disk, process));
-            found.addAll(opened.getLast().survey(_ -> true));
-        }
-        return new Survey(record, "", found);
     }
 }

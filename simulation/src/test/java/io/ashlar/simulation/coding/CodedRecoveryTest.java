@@ -3,22 +3,18 @@ package io.ashlar.simulation.coding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.ProcessId;
 import io.ashlar.metadata.cluster.ClusterCommand;
-import io.ashlar.metadata.cluster.NodeRecord;
-import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.recovery.SavedState;
-import io.ashlar.metadata.recovery.Survey;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.coding.Fragment;
-import io.ashlar.replication.service.StoredReplicas;
-import io.ashlar.simulation.OfflineReplicas;
+import io.ashlar.simulation.OfflineCluster;
 import io.ashlar.simulation.SimulatedCluster;
-import io.ashlar.simulation.world.SimProcess;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -111,28 +107,14 @@ final class CodedRecoveryTest {
         ControlState saved = cluster.newest();
         cluster.nodes().forEach(cluster::cutPower);
         List<NodeId> left = cluster.nodes().stream().filter(node -> !node.equals(lost)).toList();
-        List<StoredReplicas> disks = new ArrayList<>();
-        List<Survey> surveys = new ArrayList<>();
-        for (NodeId node : left) {
-            NodeRecord record = saved.nodes().get(node);
-            disks.add(
-                    OfflineReplicas.of(
-                            coded.disk(node),
-                            new SimProcess(
-                                    cluster.world(), new ProcessId(node, 0), record.bootId(), 0)));
-            surveys.add(new Survey(record, "", disks.getLast().survey(_ -> true)));
-        }
-        ControlState state =
-                new RecoveryPlan(
-                                new SavedState(
-                                        new StateExport(saved, MILLIS, 1), "an export", true),
-                                surveys,
-                                MILLIS)
-                        .state();
-        cluster.log().beginGeneration(state);
-        disks.forEach(disk -> disk.adopt(state));
-        coded.apply(
-                new ClusterCommand.ReleaseVolumes(List.copyOf(state.recovery().held().keySet())));
+        var export = new SavedState(new StateExport(saved, MILLIS, 1), "an export", true);
+        Set<String> volumes =
+                saved.volumes().values().stream()
+                        .map(VolumeRecord::name)
+                        .collect(Collectors.toSet());
+        new OfflineCluster(cluster, left).propose(export, MILLIS, volumes).apply();
+        var held = List.copyOf(cluster.newest().recovery().held().keySet());
+        coded.apply(new ClusterCommand.ReleaseVolumes(held));
         left.forEach(cluster::restart);
     }
 }

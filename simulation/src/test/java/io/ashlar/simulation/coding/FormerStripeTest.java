@@ -29,7 +29,7 @@ final class FormerStripeTest {
         if (wasRecovered) {
             NodeId unsurveyed = coded.secondary();
             CodedRecoveryTest.recover(coded, unsurveyed);
-            coded.cluster.restart(unsurveyed);
+            coded.replaceDisk(unsurveyed); // Its device is foreign now, and is wiped.
             coded.run(30);
             coded.apply(new ClusterCommand.FinishRecovery());
             coded.run(10);
