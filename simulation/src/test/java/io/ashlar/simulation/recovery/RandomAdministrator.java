@@ -27,7 +27,6 @@ import io.ashlar.replication.PgRequest;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +88,6 @@ final class RandomAdministrator {
     }
 
     final SortedMap<VolumeId, Model> volumes = new TreeMap<>();
-    final List<String> steps = new ArrayList<>();
     private final RecoverableCluster cluster;
     private final SimRandom random;
     private long counter;
@@ -115,14 +113,14 @@ final class RandomAdministrator {
     }
 
     private boolean areAllUp() {
-        return cluster.nodes.stream().allMatch(RecoverableCluster.Node::isUp);
+        return cluster.nodes.stream().allMatch(RecoverableNode::isUp);
     }
 
     void work(Action action, VolumeId id) {
         Model model = volumes.get(id);
         if (perform(action, id, model) && action != Action.CREATE && action != Action.CLONE) {
             model.actions.add(action);
-            steps.add(action + " " + id);
+            cluster.note("%s %s", action, id);
         }
     }
 
@@ -256,7 +254,7 @@ final class RandomAdministrator {
         model.slots.putAll(slots);
         model.actions.add(action);
         volumes.put(id, model);
-        steps.add(action + " " + id + " " + record(id).layers().below());
+        cluster.note("%s %s %s", action, id, record(id).layers().below());
         return true;
     }
 

@@ -1,190 +1,94 @@
 package io.ashlar.simulation.recovery;
 
+import static io.ashlar.simulation.world.SimWorld.MILLI;
+import static io.ashlar.simulation.world.SimWorld.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.version.Build;
 import io.ashlar.common.version.FormatVersion;
-import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.access.AdminRequest;
 import io.ashlar.metadata.cluster.ClusterCommand;
-import io.ashlar.metadata.cluster.NodeRecord;
-import io.ashlar.metadata.cluster.Placement;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
-import io.ashlar.metadata.recovery.Survey;
+import io.ashlar.metadata.planning.Planner;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.StateExport;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
-import io.ashlar.replication.PgRules;
-import io.ashlar.replication.ReplicationSettings;
-import io.ashlar.replication.service.StoredReplicas;
 import io.ashlar.simulation.NodeProgram;
-import io.ashlar.simulation.OfflineReplicas;
-import io.ashlar.simulation.ReplicationProgram;
-import io.ashlar.simulation.VolumeProgram;
-import io.ashlar.simulation.world.ControlFlaw;
-import io.ashlar.simulation.world.SimControlLog;
-import io.ashlar.simulation.world.SimDisk;
-import io.ashlar.simulation.world.SimMetadata;
-import io.ashlar.simulation.world.SimNetwork;
-import io.ashlar.simulation.world.SimProcess;
-import io.ashlar.simulation.world.SimTransport;
 import io.ashlar.simulation.world.SimWorld;
-import io.ashlar.volume.rules.FenceRules;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /**
- * Three simulated nodes that can be surveyed, recovered and rejoined. Each generation has its own
- * Raft log and network. Groups, volumes, surveys and the state machine are the production code.
+ * Simulated nodes that can be lost, partitioned, recovered and rejoined. Several generations may
+ * run at the same time. Groups, volumes, the state machine and all decisions of a recovery are the
+ * production code.
  */
 final class RecoverableCluster {
-    private static final long MILLI = SimWorld.MILLI;
-    private static final long TIMEOUT_NANOS = 120 * SimWorld.SECOND;
+    private static final long TIMEOUT_NANOS = 120 * SECOND;
     private static final UUID CLUSTER = new UUID(1, 1);
-    private static final NodeProgram PROGRAM =
-            new VolumeProgram(
-                    new ReplicationProgram(PgRules.ALL, ReplicationSettings.DEFAULT),
-                    FenceRules.ALL,
-                    SessionRules.ALL);
+
+    /**
+     * @param disks of each server
+     */
+    record Shape(int servers, int disks, boolean hasWitness, FormatVersion format) {}
+
+    /** A node has crashed before a durable step. */
+    static final class Crash extends RuntimeException {}
 
     final SimWorld world;
-    final List<Node> nodes = new ArrayList<>();
-    private SimNetwork network;
-    private SimControlLog log;
+    final NodeProgram program;
+    final RecoveryMutant mutant;
+    final List<RecoverableNode> nodes = new ArrayList<>();
+    final ForeignDeviceCheck foreignCheck = new ForeignDeviceCheck();
+
+    /** What has happened, for the report of a failure. */
+    final List<String> steps = new ArrayList<>();
+
+    private final TreeMap<Long, Generation> generations = new TreeMap<>();
+    private Set<RecoverableNode> cutOff = Set.of();
     private long incarnations;
+    private long devices;
+    private int stepsUntilCrash = -1;
 
-    final class Node {
-        final NodeId id;
-        private final SimDisk disk;
-
-        /** What its Raft log and the backups on its data disk hold. */
-        Optional<StateExport> raftLog = Optional.empty();
-
-        Optional<StateExport> backup = Optional.empty();
-        private SimProcess process;
-        private SimMetadata metadata;
-        private NodeProgram.Running program;
-
-        Node(int number) {
-            id = new NodeId(number);
-            var fast = new SimDisk.Settings(1, MILLI, 1, MILLI, 0, MILLI, SimDisk.Flaw.NONE);
-            disk = new SimDisk(world, fast, id, new DeviceId(new UUID(2, number)), (_, _) -> {});
+    RecoverableCluster(SimWorld world, Shape shape, NodeProgram program, RecoveryMutant mutant) {
+        this.world = world;
+        this.program = program;
+        this.mutant = mutant;
+        for (int number = 1; number <= shape.servers; number++) {
+            nodes.add(new RecoverableNode(this, number, shape.disks));
         }
-
-        boolean isUp() {
-            return program != null;
+        if (shape.hasWitness) {
+            nodes.add(new RecoverableNode(this, shape.servers + 1, 0));
         }
-
-        private NodeRecord record(long incarnation) {
-            String address = id + ":1";
-            return new NodeRecord(
-                    id,
-                    incarnation,
-                    new UUID(3, id.value()),
-                    id.toString(),
-                    new NodeRecord.Addresses(address, address, address, address, address),
-                    new LinkedHashMap<>(Map.of(disk.id(), 1L << 40)),
-                    NodeRecord.AdminState.ACTIVE,
-                    NodeRecord.Settings.NONE);
-        }
-
-        private SimProcess newProcess() {
-            return new SimProcess(
-                    world, new ProcessId(id, ++incarnations), new UUID(3, id.value()), 0);
-        }
-
-        /** Starts in the current generation. */
-        void start() {
-            process = newProcess();
-            log.applySurely(
-                    new ClusterCommand.Announce(
-                            new ClusterCommand.RegisterNode(record(process.id().incarnation())),
-                            Build.CURRENT));
-            log.beginNextViewAt(id, log.newestPosition());
-            metadata = log.client(process);
-            SimTransport transport = network.transport(process);
-            program =
-                    PROGRAM.start(
-                            process,
-                            transport,
-                            metadata,
-                            List.of(disk.open(process)),
-                            reason -> {
-                                throw new AssertionError(id + " halts: " + reason);
-                            });
-            transport.start(nodes.stream().map(node -> node.id).toList());
-            program.begin();
-        }
-
-        void kill() {
-            if (isUp()) {
-                raftLog = Optional.of(new StateExport(metadata.state(), millis(), 1));
-                backup = raftLog;
-                program = null;
-                process.kill();
-                network.processDied(process);
-            }
-        }
-
-        private StoredReplicas replicas() {
-            return OfflineReplicas.of(disk, newProcess());
-        }
-
-        Survey survey() {
-            return new Survey(record(0), "", replicas().survey(_ -> true));
-        }
-
-        /** Makes it the only voter of a new generation; it is not started yet. */
-        void recover(ControlState state) {
-            raftLog = Optional.of(new StateExport(state, millis(), 0));
-            replicas().adopt(state);
-            beginGeneration(state);
-        }
+        begin(ControlState.initial());
+        newest().log().applySurely(new ClusterCommand.InitializeCluster(CLUSTER));
+        nodes.subList(0, shape.servers).forEach(node -> node.found(newest()));
+        newest().log().applySurely(new ClusterCommand.FinalizeUpgrade(shape.format.number()));
+        nodes.subList(shape.servers, nodes.size()).forEach(node -> node.found(newest()));
     }
 
-    RecoverableCluster(long seed) {
-        world = new SimWorld(seed, false);
-        IntStream.rangeClosed(1, 3).mapToObj(Node::new).forEach(nodes::add);
-        beginGeneration(ControlState.initial());
-        log.applySurely(new ClusterCommand.InitializeCluster(CLUSTER));
-        nodes.forEach(Node::start);
-        log.applySurely(new ClusterCommand.FinalizeUpgrade(FormatVersion.PREVIOUS.number()));
-        createPool("first", 4);
-        createPool("second", 2);
+    void createPool(String name, int groups, int replicas, int inSyncMin) {
+        var placements = Planner.place(groups, replicas, state().servers());
+        newest().log()
+                .applySurely(new ClusterCommand.CreatePool(name, replicas, inSyncMin, placements));
     }
 
-    private void beginGeneration(ControlState first) {
-        network = new SimNetwork(world, new SimNetwork.Settings(1, MILLI, 0, MILLI, 7, true));
-        var settings = new SimControlLog.Settings(1, MILLI, 0, MILLI, 0, MILLI, ControlFlaw.NONE);
-        log = new SimControlLog(world, network, settings, first);
-    }
-
-    private void createPool(String name, int groups) {
-        var all = new TreeSet<>(nodes.stream().map(node -> node.id).toList());
-        List<Placement> placements =
-                IntStream.range(0, groups)
-                        .mapToObj(index -> new Placement(nodes.get(index % 3).id, all))
-                        .toList();
-        log.applySurely(new ClusterCommand.CreatePool(name, 3, 2, placements));
-    }
-
-    ControlState state() {
-        return log.newest();
+    void note(String format, Object... arguments) {
+        steps.add(format.formatted(arguments));
+        world.trace("--- %s", steps.getLast());
     }
 
     /** The wall clock. */
@@ -192,17 +96,168 @@ final class RecoverableCluster {
         return 1_800_000_000_000L + world.nowNanos() / MILLI;
     }
 
-    private Node running() {
-        return nodes.stream().filter(Node::isUp).findFirst().orElseThrow();
+    long newIncarnation() {
+        return ++incarnations;
+    }
+
+    DeviceId newDevice() {
+        return new DeviceId(new UUID(2, ++devices));
+    }
+
+    RecoverableNode node(NodeId id) {
+        return nodes.get(id.value() - 1);
+    }
+
+    List<StampedDisk> disks() {
+        return nodes.stream().flatMap(node -> node.disks.stream()).toList();
+    }
+
+    // Generations and partitions.
+
+    void begin(ControlState first) {
+        Generation generation = Generation.begin(world, first);
+        generations.put(generation.id(), generation);
+        partition(generation);
+    }
+
+    Generation generation(long id) {
+        return generations.get(id);
+    }
+
+    Generation newest() {
+        return generations.lastEntry().getValue();
+    }
+
+    /** The generations that have a leader. */
+    List<Generation> led() {
+        return generations.values().stream().filter(each -> each.leader().isPresent()).toList();
+    }
+
+    /** The latest generation in which this node reaches another. */
+    Optional<Generation> newestSeenBy(RecoverableNode node) {
+        return generations.values().stream()
+                .filter(generation ->
+                        nodes.stream()
+                                .anyMatch(peer ->
+                                        peer != node
+                                                && peer.runsIn(generation)
+                                                && reaches(node, peer)))
+                .max(Comparator.comparingLong(Generation::id));
+    }
+
+    boolean reaches(RecoverableNode from, RecoverableNode to) {
+        return to.isPowered && cutOff.contains(from) == cutOff.contains(to);
+    }
+
+    boolean reachesLeader(RecoverableNode node, Generation generation) {
+        return generation.leader().filter(leader -> reaches(node, node(leader))).isPresent();
+    }
+
+    /** The nodes of a generation that reach its leader. */
+    List<RecoverableNode> serving(Generation generation) {
+        return nodes.stream()
+                .filter(node -> node.runsIn(generation) && reachesLeader(node, generation))
+                .toList();
+    }
+
+    /** Separates these nodes from the others, and ends any former partition. */
+    void cutOff(Collection<RecoverableNode> side) {
+        cutOff = Set.copyOf(side);
+        generations.values().forEach(this::partition);
+    }
+
+    private void partition(Generation generation) {
+        for (RecoverableNode from : nodes) {
+            for (RecoverableNode to : nodes) {
+                if (cutOff.contains(from) == cutOff.contains(to)) {
+                    generation.network().heal(from.id, to.id);
+                } else {
+                    generation.network().cut(from.id, to.id);
+                }
+            }
+        }
+    }
+
+    // Crashes and starts.
+
+    /**
+     * Runs an action in which a node crashes after so many durable steps; never, if negative.
+     *
+     * @return whether it ended without a crash
+     */
+    boolean runCrashingAfter(int durableSteps, Runnable action) {
+        stepsUntilCrash = durableSteps;
+        try {
+            action.run();
+            return true;
+        } catch (Crash _) {
+            return false;
+        } finally {
+            stepsUntilCrash = -1;
+        }
+    }
+
+    void beforeStep(RecoverableNode node, String step) {
+        if (stepsUntilCrash >= 0 && stepsUntilCrash-- == 0) {
+            note("%s crashes before %s", node, step);
+            node.reboot();
+            throw new Crash();
+        }
+    }
+
+    /**
+     * Starts these nodes, as far as they can start, and lets those of a former generation rejoin.
+     */
+    void start(List<RecoverableNode> started) {
+        for (int round = 0; round < 4; round++) {
+            for (RecoverableNode node : started) {
+                node.checkGeneration();
+                if (!node.isUp()) {
+                    node.start();
+                }
+            }
+            generations.values().forEach(Generation::leader); // begins an election
+            world.runFor(started.stream().allMatch(RecoverableNode::isUp) ? MILLI : 2 * SECOND);
+        }
+    }
+
+    void startAll() {
+        start(nodes.stream().filter(node -> node.isPowered).toList());
+    }
+
+    /** Replaces each foreign device by an empty one. */
+    void wipeForeignDevices() {
+        for (RecoverableNode node : nodes) {
+            for (StampedDisk disk : node.foreign()) {
+                note("wipe %s", disk);
+                node.replace(disk);
+            }
+        }
+        startAll();
+    }
+
+    void killAll() {
+        world.runFor(SECOND);
+        nodes.forEach(RecoverableNode::kill);
+    }
+
+    // Requests to the newest generation.
+
+    ControlState state() {
+        return newest().state();
+    }
+
+    private RecoverableNode running() {
+        return nodes.stream().filter(node -> node.runsIn(newest())).findFirst().orElseThrow();
     }
 
     ProcessId anyProcess() {
-        return running().process.id();
+        return running().process();
     }
 
     /** Applies a command that the cluster issues by itself. */
     Outcome apply(Command command) {
-        return log.applyNow(command);
+        return newest().log().applyNow(command);
     }
 
     /** Applies a command as the API does, with an entry in the audit log. */
@@ -221,7 +276,7 @@ final class RecoverableCluster {
     /** Waits until exactly the running nodes are the members of every group. */
     void awaitMembers() {
         List<ProcessId> up =
-                nodes.stream().filter(Node::isUp).map(node -> node.process.id()).toList();
+                nodes.stream().filter(RecoverableNode::isUp).map(RecoverableNode::process).toList();
         await(
                 "the groups have caught up",
                 () ->
@@ -235,8 +290,7 @@ final class RecoverableCluster {
     PgReply.Done request(Supplier<PgRequest> request) {
         for (int attempt = 0; attempt < 100; attempt++) {
             AtomicReference<PgReply> reply = new AtomicReference<>();
-            Node node = running();
-            node.program.groups().submit(request.get(), node.process.shard("host"), reply::set);
+            running().submit(request.get(), reply::set);
             await("an answer to " + request.get(), () -> reply.get() != null);
             if (reply.get() instanceof PgReply.Done done) {
                 return done;
@@ -245,10 +299,5 @@ final class RecoverableCluster {
             world.runFor(200 * MILLI);
         }
         throw new AssertionError("always refused: " + request.get());
-    }
-
-    void killAll() {
-        world.runFor(SimWorld.SECOND);
-        nodes.forEach(Node::kill);
     }
 }
