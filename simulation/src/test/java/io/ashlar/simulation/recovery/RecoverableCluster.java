@@ -225,8 +225,9 @@ final class RecoverableCluster {
         start(nodes.stream().filter(node -> node.isPowered).toList());
     }
 
-    /** Replaces each foreign device by an empty one. */
+    /** Replaces each foreign device by an empty one, once the nodes have had time to register. */
     void wipeForeignDevices() {
+        world.runFor(3 * SECOND);
         for (RecoverableNode node : nodes) {
             for (StampedDisk disk : node.foreign()) {
                 note("wipe %s", disk);
