@@ -75,7 +75,7 @@ public final class ReadBarriers implements AutoCloseable {
      *     -1 if there is none in time
      */
     public void ask(Executor executor, Consumer<Long> done) {
-        Consumer<Long> told = index -> executor.execute(() -> done.accept(index));
+        Consumer<Long> told = Callbacks.on(executor, done);
         long number;
         Request request = null;
         boolean isOver;

@@ -107,11 +107,7 @@ public final class Submissions implements AutoCloseable {
     }
 
     public void submit(Command command, Executor executor, Consumer<Outcome> done) {
-        Pending pending =
-                new Pending(
-                        command,
-                        view.get().versions(),
-                        outcome -> executor.execute(() -> done.accept(outcome)));
+        Pending pending = new Pending(command, view.get().versions(), Callbacks.on(executor, done));
         String refusal = null;
         try {
             // An undecodable command would block all others in its entry.
