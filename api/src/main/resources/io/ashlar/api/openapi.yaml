@@ -3774,7 +3774,7 @@ components:
       additionalProperties: false
       properties:
         force: {type: [boolean, 'null'], description: Even if it holds the only up-to-date replica of some data}
-        wipe: {type: [boolean, 'null'], description: 'Required for a foreign device, whose data is then deleted'}
+        acceptLoss: {type: [array, 'null'], items: {type: string}, description: 'Required for a foreign device, whose data is then deleted: the names of its volumes. A final `*` matches any text'}
     DeviceReplaced:
       type: object
       required: [failed, device]

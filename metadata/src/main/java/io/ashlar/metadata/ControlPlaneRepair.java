@@ -1,12 +1,12 @@
 package io.ashlar.metadata;
 
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.engine.EngineConfig;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.Generation;
 import io.ashlar.metadata.engine.Voter;
-import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.ratis.RemoteLog;
 import io.ashlar.metadata.ratis.StoredLog;
 import io.ashlar.metadata.replica.ControlReplica;
@@ -104,29 +104,30 @@ public final class ControlPlaneRepair {
     }
 
     /**
-     * The last index of the stored log; empty if it is missing or damaged, which the engine
-     * reports.
-     */
-    public OptionalLong lastStoredIndex(long generation) {
-        try {
-            return OptionalLong.of(StoredLog.lastIndex(engine(generation)));
-        } catch (IOException | EngineException | IllegalStateException _) {
-            return OptionalLong.empty();
-        }
-    }
-
-    /** See {@link RemoteLog#commitIndexKnownTo}. */
-    public long commitIndexKnownTo(long generation, Collection<Voter> peers) {
-        return new RemoteLog(engine(generation)).commitIndexKnownTo(peers);
-    }
-
-    /**
-     * Has a leader commit a command.
+     * Whether the stored log lacks entries that this node is known to have committed. A missing or
+     * damaged log is left for the engine to report.
      *
-     * @param view the leader's view
+     * @param exported the newest index in this node's state exports
+     * @throws EngineException if so, and this node is running elsewhere
      */
-    public void submit(long generation, Voter leader, ControlState view, Command command)
+    public boolean hasGoneBack(long generation, List<Voter> peers, long exported) {
+        var remote = new RemoteLog(engine(generation));
+        long committed = Math.max(remote.commitIndexKnownTo(peers), exported);
+        try {
+            if (committed <= 0 || StoredLog.lastIndex(engine(generation)) >= committed) {
+                return false;
+            }
+        } catch (IOException | EngineException | IllegalStateException _) {
+            return false;
+        }
+        remote.refuseDuplicate(peers);
+        return true;
+    }
+
+    /** Has a leader, which has this view, record that this node's history has diverged. */
+    public void reportDivergence(long generation, Voter leader, ControlState view)
             throws IOException {
+        var command = new ClusterCommand.ReportDivergence(config.node());
         ByteBuf entry = Unpooled.buffer();
         EntryCodec.write(
                 entry,
@@ -187,13 +188,6 @@ public final class ControlPlaneRepair {
         } catch (IOException _) {
             return Optional.empty();
         }
-    }
-
-    /**
-     * @throws EngineException if these nodes report that this node is running elsewhere
-     */
-    public void refuseDuplicate(long generation, List<Voter> peers) {
-        new RemoteLog(engine(generation)).refuseDuplicate(peers);
     }
 
     /** See {@link RemoteLog#withdraw}. */

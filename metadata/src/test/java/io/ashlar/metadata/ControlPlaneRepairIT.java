@@ -121,7 +121,12 @@ class ControlPlaneRepairIT {
             assertThat(log.state()).isEqualTo(last);
             var survey = new Survey(last.nodes().get(new NodeId(1)), "", List.of());
             ControlState first =
-                    new RecoveryPlan(new SavedState(log, "the log", false), List.of(survey), 5000)
+                    new RecoveryPlan(
+                                    new SavedState(log, "the log", false),
+                                    List.of(survey),
+                                    5000,
+                                    false,
+                                    (_, _) -> false)
                             .state();
             cluster.wipe(1);
             repair.createLog(first);

@@ -45,7 +45,7 @@ record Recoveries(SimulatedCluster cluster) {
         RecoveryProposal proposal = stopped.propose(saved, millis, Set.of());
         // The proposal names volumes, but the loss of cached writes is excused by group.
         List<Survey> surveys = stopped.surveys();
-        RecoveryPlan plan = new RecoveryPlan(saved, surveys, millis);
+        RecoveryPlan plan = new RecoveryPlan(saved, surveys, millis, false, (_, _) -> false);
         List<PgId> withLoss =
                 plan.groupsWithLoss().stream()
                         .filter(group -> !hasLostCachedWrites(group, surveys))

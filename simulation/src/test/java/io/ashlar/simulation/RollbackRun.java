@@ -361,7 +361,7 @@ final class RollbackRun {
         return !new Branch(generation, cluster.newest().timeline()).includes(device);
     }
 
-    /** The node rejoins. Its foreign devices are wiped, and its kept replicas are discarded. */
+    /** Wipes the node's foreign devices, and discards its kept replicas as a recovery does. */
     private void discardOn(NodeId node) {
         SimNode machine = cluster.simNode(node);
         cluster.kill(node);

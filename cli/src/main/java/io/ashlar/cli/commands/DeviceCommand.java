@@ -186,8 +186,19 @@ public final class DeviceCommand {
                             names = "--wipe",
                             description =
                                     "Delete the data of a foreign device, which belongs to another history than the cluster. Without DEVICE: of all foreign devices of the node.")
-                    boolean wipe) {
-        var request = new Schemas.ReplaceDevice(force, wipe ? true : null);
+                    boolean wipe,
+            @Option(
+                            names = "--accept-loss",
+                            paramLabel = "VOLUME",
+                            split = ",",
+                            description =
+                                    "With --wipe: the volumes that it may have data of. A final * matches any text.")
+                    @Nullable List<String> volumes) {
+        var request =
+                new Schemas.ReplaceDevice(force, volumes == null && wipe ? List.of() : volumes);
+        if (volumes != null && !wipe) {
+            throw connection.usage("--accept-loss needs --wipe");
+        }
         if (wipe && index == null) {
             wipeAll(connection, node, device, request);
         } else if (device != null && index == null) {
@@ -223,10 +234,7 @@ public final class DeviceCommand {
                     "node %s reports no such foreign device; see 'ashlar node show %1$s'"
                             .formatted(node));
         }
-        String what =
-                foreign.stream()
-                        .map(each -> DeviceNames.of(each) + " (" + each.failure() + ")")
-                        .collect(Collectors.joining(", "));
+        String what = foreign.stream().map(DeviceNames::of).collect(Collectors.joining(", "));
         replaceAll(
                 connection,
                 node,

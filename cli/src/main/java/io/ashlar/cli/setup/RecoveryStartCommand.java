@@ -56,7 +56,7 @@ public final class RecoveryStartCommand implements Runnable {
             names = "--accept-loss",
             paramLabel = "VOLUME",
             split = ",",
-            description = "The volumes that may lose data.")
+            description = "The volumes that may lose data. A final * matches any text.")
     private List<String> acceptedLosses = new ArrayList<>();
 
     @Option(

@@ -10,7 +10,6 @@ import io.ashlar.common.files.DurableFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -48,12 +47,6 @@ public final class RejoinCommand implements Runnable {
     private @Nullable Integer id;
 
     @Option(
-            names = "--discard-newer-data",
-            description =
-                    "Let the cluster overwrite this node's kept replicas, which have writes that were lost when another node's disk was restored from an image.")
-    private boolean discards;
-
-    @Option(
             names = "--new-disks",
             description =
                     "Confirm that its empty data directories are new disks, and not the mount points of former ones. Otherwise they are not formatted.")
@@ -61,17 +54,15 @@ public final class RejoinCommand implements Runnable {
 
     @Override
     public void run() {
-        byte[] marker =
-                (discards ? "discard-newer-data\n" : "").getBytes(StandardCharsets.US_ASCII);
         Set<String> given = new TreeSet<>(invocation.givenOptions());
-        given.removeAll(Set.of("--config", "--dry-run", "--discard-newer-data", "--new-disks"));
+        given.removeAll(Set.of("--config", "--dry-run", "--new-disks"));
         if (Files.exists(options.configuration)) {
             if (!given.isEmpty()) {
                 throw CliException.failed(
                         "%s exists, so leave out %s; for new credentials, run 'ashlar node enroll' first"
                                 .formatted(options.configuration, String.join(", ", given)));
             }
-            markConfigured(marker);
+            markConfigured();
         } else if (given.contains("--address") && (given.contains("--data") || options.isWitness)) {
             source.check(invocation);
             refuseEmptyDisks(options.dataDirectories);
@@ -80,8 +71,7 @@ public final class RejoinCommand implements Runnable {
                     new NodeSetup(
                             options,
                             invocation,
-                            Optional.of(
-                                    metadata -> mark(metadata, options.dataDirectories, marker)));
+                            Optional.of(metadata -> mark(metadata, options.dataDirectories)));
             JoinCommand.join(setup, options, source, choice);
         } else {
             throw invocation.usage(
@@ -90,7 +80,7 @@ public final class RejoinCommand implements Runnable {
         }
     }
 
-    private void markConfigured(byte[] marker) {
+    private void markConfigured() {
         Path configuration = options.configuration.toAbsolutePath().normalize();
         NodeFile node = NodeFile.read(configuration);
         Path metadata = node.metadataDirectory();
@@ -104,7 +94,7 @@ public final class RejoinCommand implements Runnable {
                 return;
             }
             FileOwners.restoreInstallation(configuration, node);
-            mark(metadata, node.dataDirectories(), marker);
+            mark(metadata, node.dataDirectories());
             FileOwners.followMetadataDirectory(metadata, node.storage());
         } catch (IOException e) {
             throw CliException.failed(
@@ -143,7 +133,7 @@ public final class RejoinCommand implements Runnable {
     }
 
     /** The node then joins the newest generation that answers, also if a recovery was given up. */
-    private void mark(Path metadata, List<Path> disks, byte[] marker) throws IOException {
+    private void mark(Path metadata, List<Path> disks) throws IOException {
         if (hasNewDisks) {
             for (Path disk : empty(disks)) {
                 DurableFile.write(
@@ -152,7 +142,7 @@ public final class RejoinCommand implements Runnable {
                         DurableFile.PUBLIC);
             }
         }
-        DurableFile.write(metadata.resolve(MARKER), marker, DurableFile.PUBLIC);
+        DurableFile.write(metadata.resolve(MARKER), new byte[0], DurableFile.PUBLIC);
         Files.deleteIfExists(metadata.resolve("superseded"));
     }
 }

@@ -49,8 +49,7 @@ record RecoveryChecks(ClusterSurvey survey, Raised raised) {
                 Subjects.node(node.value()),
                 "node %s keeps acknowledged writes or changes that %s"
                         .formatted(node.value(), lack),
-                ("stop the hosts' I/O, and choose which data to keep: 'ashlar recovery start --stop-cluster --keep %s' keeps that node's, and"
-                                + " 'ashlar node rejoin --discard-newer-data' there keeps the cluster's")
+                "stop the hosts' I/O, and choose which data to keep: 'ashlar recovery start --stop-cluster --keep %s' keeps that node's, and the id of another server keeps the cluster's"
                         .formatted(node.value()));
     }
 }

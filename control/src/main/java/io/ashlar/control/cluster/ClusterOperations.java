@@ -190,7 +190,7 @@ public record ClusterOperations(
                 space != null && space.hasHeadroom() && failure == null,
                 index.map(each -> each.isNearlyFull(localDevices.nearlyFullPercent())).orElse(null),
                 index.map(IndexSpace::isFull).orElse(null),
-                device.isForeign() ? true : null);
+                device.foreignVolumes().isPresent() ? true : null);
     }
 
     /** The status as the caller's project may see it. */

@@ -15,9 +15,13 @@ import io.ashlar.control.core.Lookup;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.locks.rules.LockedPools;
+import io.ashlar.metadata.recovery.Choices;
 import io.ashlar.metadata.state.ControlState;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** Drains, classifies and replaces devices. */
 public record DeviceOperations(
@@ -71,17 +75,7 @@ public record DeviceOperations(
                     "device " + found.directory() + " works",
                     "only a device that has failed is replaced; to take out one that works, start with 'ashlar device drain'");
         }
-        if (found.isForeign() != Boolean.TRUE.equals(request.wipe())) {
-            throw found.isForeign()
-                    ? ControlException.conflict(
-                            "foreign",
-                            "device " + found.directory() + " is foreign: " + found.failure().get(),
-                            "to delete that data, pass --wipe; to keep it, see docs/recovery.md")
-                    : ControlException.conflict(
-                            "device",
-                            "device " + found.directory() + " is not foreign",
-                            "leave out --wipe");
-        }
+        checkWipe(found, request.acceptLoss());
         Optional<String> loss = LastCopies.on(cluster.survey(state), record.id(), id);
         loss.ifPresent(what ->
                 checkMayDiscard(
@@ -102,6 +96,29 @@ public record DeviceOperations(
                     "device",
                     semicolon < 0 ? message : message.substring(0, semicolon),
                     semicolon < 0 ? "look at the node's log" : message.substring(semicolon + 2));
+        }
+    }
+
+    /** A foreign device is deleted only with a consent that names all of its volumes. */
+    private static void checkWipe(LocalDevice device, @Nullable List<String> accepted) {
+        String name = "device " + device.directory();
+        if (device.foreignVolumes().isEmpty()) {
+            if (accepted != null) {
+                throw ControlException.conflict(
+                        "device", name + " is not foreign", "leave out --wipe");
+            }
+            return;
+        }
+        Optional<String> consent =
+                Choices.missingConsent(
+                        device.foreignVolumes().get(),
+                        Set.copyOf(accepted == null ? List.of() : accepted));
+        if (accepted == null || consent.isPresent()) {
+            throw ControlException.conflict(
+                    "foreign",
+                    name + " is foreign, and may have writes that the cluster lacks",
+                    "to keep them, see docs/recovery.md; to delete them, pass --wipe "
+                            + consent.orElse(""));
         }
     }
 

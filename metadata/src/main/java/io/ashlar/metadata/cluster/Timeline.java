@@ -55,6 +55,11 @@ public record Timeline(List<Segment> segments, long index) {
         return continuesBeside(own, other, theirs) || other.continuesBeside(theirs, this, own);
     }
 
+    /** The same with no further term. Any later one diverges from it, even after trimming. */
+    public Timeline ended() {
+        return new Timeline(segments, Long.MAX_VALUE);
+    }
+
     /** Whether this has not begun at an index where the other had. */
     private boolean lacksStartOf(Timeline other) {
         return !other.segments.isEmpty() && other.segments.getFirst().start <= index;

@@ -83,6 +83,7 @@ public record Branch(long generation, Timeline timeline) {
 
     /**
      * The newest state of this branch. If it has none, a state from before its recovery is used.
+     * Devices without stamps and exports may be of any generation.
      *
      * @param supplied a state export from the operator
      */
@@ -101,6 +102,8 @@ public record Branch(long generation, Timeline timeline) {
                         .filter(each -> each.export().generation() < generation)
                         .map(each -> new SavedState(each.export(), each.origin(), true));
         return SavedState.newest(own, logs.stream())
-                .or(() -> SavedState.newest(former, Stream.empty()));
+                .or(() -> SavedState.newest(former, Stream.empty()))
+                .or(() ->
+                        supplied.filter(each -> generation <= 0 && each.export().generation() > 0));
     }
 }

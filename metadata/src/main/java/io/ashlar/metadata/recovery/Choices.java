@@ -3,6 +3,8 @@ package io.ashlar.metadata.recovery;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.state.StateExport;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -33,6 +35,25 @@ public record Choices(
     boolean keeps(NodeId node, DeviceId device) {
         return keep.filter(name -> name.equals(nameOf(node)) || name.equals(device.toString()))
                 .isPresent();
+    }
+
+    /**
+     * The option that consents to a loss in these volumes; empty if it is given. An accepted name
+     * that ends with an asterisk stands for all that begin like it.
+     */
+    public static Optional<String> missingConsent(
+            Collection<String> volumes, Set<String> accepted) {
+        List<String> prefixes =
+                accepted.stream()
+                        .filter(name -> name.endsWith("*"))
+                        .map(name -> name.replace("*", ""))
+                        .toList();
+        return volumes.stream()
+                        .allMatch(name ->
+                                accepted.contains(name)
+                                        || prefixes.stream().anyMatch(name::startsWith))
+                ? Optional.empty()
+                : Optional.of("--accept-loss " + String.join(",", volumes).replace("*", "'*'"));
     }
 
     static String nameOf(NodeId node) {

@@ -43,7 +43,7 @@ final class DeviceList {
                 choices.backup()
                         .map(file -> new SavedState(file, "the supplied state export", true));
         String noState =
-                "there is neither a Raft log nor a state export for these devices; give --backup a file from 'ashlar recovery backup'";
+                "there is neither a Raft log nor a state export of these devices' history; give --backup a file that 'ashlar recovery backup' wrote in it";
         saved = branch.newestState(nodes, supplied).orElseThrow(() -> new RecoveryRefusal(noState));
         checkLost(findMissing(inventories));
     }

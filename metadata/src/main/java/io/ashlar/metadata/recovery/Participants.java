@@ -17,6 +17,9 @@ public interface Participants {
     /** Has every node open those of the devices that are its own, and no others. */
     List<Survey> survey(Set<DeviceId> devices);
 
+    /** Hands the state to the first node. If that fails, no node is changed yet. */
+    default void prepare(ControlState state) {}
+
     /** Has a node stamp those of the devices that are its own, and wait for that generation. */
     void stamp(NodeId node, long generation, Set<DeviceId> devices);
 

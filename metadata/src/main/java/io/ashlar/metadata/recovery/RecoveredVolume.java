@@ -70,7 +70,8 @@ record RecoveredVolume(VolumeRecord volume, Set<Hold> holds) {
         long highest =
                 chunks.values().stream().mapToLong(each -> each.layers().last()).max().orElse(0);
         return new RecoveredVolume(
-                volume.withLayers(at(layers, Math.max(highest, layers.newest()) + LAYER_GAP)),
+                volume.withLayers(
+                        layers.withNewest(Math.max(highest, layers.newest()) + LAYER_GAP)),
                 holds);
     }
 
@@ -118,11 +119,7 @@ record RecoveredVolume(VolumeRecord volume, Set<Hold> holds) {
         boolean fits =
                 layers.snapshots().size() < Limits.SNAPSHOTS_PER_VOLUME_MAX
                         && layers.snapshotNamed(name).isEmpty();
-        return fits ? at(layers, layer).frozen(name, bytes, millis) : layers;
-    }
-
-    private static VolumeLayers at(VolumeLayers layers, long newest) {
-        return layers.withNewest(newest);
+        return fits ? layers.withNewest(layer).frozen(name, bytes, millis) : layers;
     }
 
     /** A volume of which only chunks exist; empty if they are in no pool that the state knows. */
@@ -152,7 +149,7 @@ record RecoveredVolume(VolumeRecord volume, Set<Hold> holds) {
                                     Sizes.CHUNK_BYTES_DEFAULT,
                                     LOGICAL_BLOCK_BYTES,
                                     entry.getKey().base(),
-                                    at(VolumeLayers.FIRST, own.layers().last() + LAYER_GAP),
+                                    VolumeLayers.FIRST.withNewest(own.layers().last() + LAYER_GAP),
                                     VolumeRules.identity(state.clusterId(), id),
                                     owner,
                                     1,

@@ -54,8 +54,20 @@ public final class RecoveryPlan {
 
     private static final int POOL_GAP = 1 << 10;
 
+    private static final String UNREACHABLE =
+            "chunks in a place that the state does not know, once the recovery is finished";
+
     /** No boot has this id, so no member counts as having kept its page cache. */
     private static final UUID NO_BOOT = new UUID(0, 0);
+
+    /** The names of the volumes that lose data, each with what it loses. */
+    final SortedMap<String, String> losses = new TreeMap<>();
+
+    /** The nodes with kept replicas (docs/protocol.md, "Kept replicas"). */
+    final SortedSet<NodeId> keepingNodes = new TreeSet<>();
+
+    final TreeSet<Integer> unknownPools = new TreeSet<>();
+    final List<Long> cancelledJobs = new ArrayList<>();
 
     private final SavedState saved;
     private final ControlState old;
@@ -67,19 +79,13 @@ public final class RecoveryPlan {
     private final TreeMap<PgId, ReplicaChoice> choices = new TreeMap<>();
     private final TreeMap<VolumeId, SortedMap<Location, VolumeChunks>> chunks = new TreeMap<>();
     private final TreeMap<VolumeId, Set<Hold>> holds = new TreeMap<>();
-    private final TreeSet<Integer> unknownPools = new TreeSet<>();
+
     private final Set<Integer> poolsWithStripes = new TreeSet<>();
-    private final List<Long> cancelledJobs = new ArrayList<>();
+
     private final Set<VolumeId> lackingFragments = new TreeSet<>();
-    private final SortedMap<VolumeId, String> losses = new TreeMap<>();
-    private final SortedSet<NodeId> keepingNodes = new TreeSet<>();
+
     private boolean isOutdated;
     private ControlState state;
-
-    /** For a cluster without a witness, and without kept replicas. */
-    public RecoveryPlan(SavedState saved, List<Survey> surveys, long nowMillis) {
-        this(saved, surveys, nowMillis, false, (_, _) -> false);
-    }
 
     /**
      * @param surveys of different nodes, of which one has a device
@@ -87,7 +93,7 @@ public final class RecoveryPlan {
      * @param lacksWitness whether a witness and a server may have continued without these nodes
      * @param isKept whether the operator keeps the history of a device
      */
-    RecoveryPlan(
+    public RecoveryPlan(
             SavedState saved,
             List<Survey> surveys,
             long nowMillis,
@@ -264,13 +270,23 @@ public final class RecoveryPlan {
         ProcessId owner = surveys.getFirst().node().process();
         chunks.tailMap(new VolumeId(old.nextVolumeId()))
                 .forEach((id, ofVolume) ->
-                        RecoveredVolume.ofUnknown(state, id, ofVolume, owner).ifPresent(this::add));
+                        RecoveredVolume.ofUnknown(state, id, ofVolume, owner)
+                                .ifPresentOrElse(
+                                        this::add,
+                                        () -> lose("recovered-" + id.value(), UNREACHABLE)));
     }
 
     private void add(RecoveredVolume recovered) {
         VolumeRecord volume = recovered.volume();
         state = state.withVolume(volume.atAccessEpoch(volume.accessEpoch() + GAP, state.index()));
         recovered.holds().forEach(hold -> hold(volume.id(), hold));
+        if (!Collections.disjoint(recovered.holds(), Set.of(Hold.IN_UNKNOWN_POOL, Hold.MOVING))) {
+            lose(volume.name(), UNREACHABLE);
+        }
+    }
+
+    private void lose(String volume, String what) {
+        losses.merge(volume, what, (first, second) -> first + "; " + second);
     }
 
     private void hold(VolumeId volume, Hold hold) {
@@ -289,16 +305,13 @@ public final class RecoveryPlan {
         for (VolumeRecord volume : state.volumes().values()) {
             if (doubtful.stream().anyMatch(group -> mayLieIn(volume, group))) {
                 hold(volume.id(), Hold.LOST_WRITES);
-                losses.put(
-                        volume.id(),
+                lose(
+                        volume.name(),
                         "writes that no surveyed replica has, or that belong to the other history");
             }
             if (lackingFragments.contains(volume.id())
                     || !Collections.disjoint(lackingFragments, volume.layers().sources())) {
-                losses.merge(
-                        volume.id(),
-                        "encoded blocks that have too few fragments left",
-                        (a, b) -> a + "; " + b);
+                lose(volume.name(), "encoded blocks that have too few fragments left");
             }
             if (isOutdated && old.volumes().containsKey(volume.id())) {
                 holdOld(volume);
@@ -403,16 +416,6 @@ public final class RecoveryPlan {
                 .toList();
     }
 
-    /** The volumes that lose data, each with a description. */
-    SortedMap<VolumeId, String> losses() {
-        return Collections.unmodifiableSortedMap(losses);
-    }
-
-    /** The nodes with kept replicas (docs/protocol.md, "Kept replicas"). */
-    List<NodeId> keepingNodes() {
-        return List.copyOf(keepingNodes);
-    }
-
     private boolean hasAbsentDevices() {
         Set<DeviceId> surveyed =
                 surveys.stream()
@@ -420,14 +423,5 @@ public final class RecoveryPlan {
                         .collect(Collectors.toSet());
         return old.nodes().values().stream()
                 .anyMatch(node -> !surveyed.containsAll(node.devices()));
-    }
-
-    /** Ids of pools that have replicas on the disks, and were created after the state was saved. */
-    public List<Integer> unknownPools() {
-        return List.copyOf(unknownPools);
-    }
-
-    public List<Long> cancelledJobs() {
-        return List.copyOf(cancelledJobs);
     }
 }

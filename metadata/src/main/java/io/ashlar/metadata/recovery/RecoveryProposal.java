@@ -42,10 +42,10 @@ public final class RecoveryProposal {
         plan =
                 new RecoveryPlan(
                         list.saved, surveys, generation, list.lacksWitness(), choices::keeps);
-        if (!plan.keepingNodes().isEmpty() && choices.keep().isEmpty()) {
+        if (!plan.keepingNodes.isEmpty() && choices.keep().isEmpty()) {
             throw new RecoveryRefusal(
                     "replicas on %s have writes that the cluster lost when a disk was restored from an earlier image, and the two histories cannot be merged; give --keep one of these nodes to keep those writes, or another server to keep what the cluster has written since",
-                    RecoveryReport.nodes(plan.keepingNodes()));
+                    RecoveryReport.nodes(plan.keepingNodes));
         }
     }
 
@@ -57,10 +57,7 @@ public final class RecoveryProposal {
     /** The options by which the operator has yet to consent to a loss. */
     public List<String> missingConsents() {
         List<String> options = new ArrayList<>();
-        List<String> volumes = volumesWithLoss();
-        if (!choices.acceptedLosses().containsAll(volumes)) {
-            options.add("--accept-loss " + String.join(",", volumes));
-        }
+        Choices.missingConsent(volumesWithLoss(), choices.acceptedLosses()).ifPresent(options::add);
         if (plan.isOutdated() && !choices.acceptsOldState()) {
             options.add("--accept-old-state");
         }
@@ -68,10 +65,7 @@ public final class RecoveryProposal {
     }
 
     public List<String> volumesWithLoss() {
-        return plan.losses().keySet().stream()
-                .map(id -> plan.state().volume(id).name())
-                .distinct()
-                .toList();
+        return List.copyOf(plan.losses.keySet());
     }
 
     /** The devices that take part. */
@@ -87,6 +81,7 @@ public final class RecoveryProposal {
      */
     public void apply() {
         checkConsents();
+        participants.prepare(plan.state());
         long generation = plan.state().recovery().generation();
         list.nodes.stream()
                 .skip(1)

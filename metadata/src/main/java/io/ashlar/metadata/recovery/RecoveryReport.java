@@ -7,6 +7,7 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,8 +15,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Describes what a recovery keeps and loses. */
-public final class RecoveryReport {
-    private static final int VOLUMES_NAMED_MAX = 8;
+final class RecoveryReport {
 
     private final List<String> lines = new ArrayList<>();
 
@@ -89,16 +89,14 @@ public final class RecoveryReport {
             add(
                     "  - writes to any volume that only the lost nodes and devices received, if the cluster continued without the others");
         }
-        plan.losses()
-                .forEach((volume, loss) ->
-                        add("  - volume %s: %s", plan.state().volume(volume).name(), loss));
-        if (!plan.unknownPools().isEmpty()) {
+        plan.losses.forEach((volume, loss) -> add("  - volume %s: %s", volume, loss));
+        if (!plan.unknownPools.isEmpty()) {
             add(
                     "  - the pools with the ids %s, which were created later; their chunks stay on the disks until 'ashlar recovery finish'",
-                    plan.unknownPools());
+                    plan.unknownPools);
         }
-        if (!plan.cancelledJobs().isEmpty()) {
-            add("  - the progress of the jobs %s, which are cancelled", plan.cancelledJobs());
+        if (!plan.cancelledJobs.isEmpty()) {
+            add("  - the progress of the jobs %s, which are cancelled", plan.cancelledJobs);
         }
     }
 
@@ -141,27 +139,18 @@ public final class RecoveryReport {
         return String.join(", ", places);
     }
 
-    /** For users: what a history with this state may have. */
-    public static String contents(Optional<SavedState> saved) {
-        if (saved.isEmpty()) {
-            return "data of unknown volumes";
-        }
-        List<String> names =
-                saved.get().state().volumes().values().stream().map(VolumeRecord::name).toList();
-        return "the state of %s, with the volumes %s%s"
-                .formatted(
-                        time(saved.get().export().millis()),
-                        names.stream().limit(VOLUMES_NAMED_MAX).toList(),
-                        names.size() > VOLUMES_NAMED_MAX
-                                ? " and " + (names.size() - VOLUMES_NAMED_MAX) + " others"
-                                : "");
+    private static String contents(Optional<SavedState> saved) {
+        return saved.map(each ->
+                        "the state of %s, with the volumes %s"
+                                .formatted(time(each.export().millis()), each.volumeNames()))
+                .orElse("data of unknown volumes");
     }
 
     private static Instant time(long millis) {
         return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS);
     }
 
-    static String nodes(List<NodeId> nodes) {
+    static String nodes(Collection<NodeId> nodes) {
         return (nodes.size() == 1 ? "node " : "nodes ")
                 + nodes.stream().sorted().map(Choices::nameOf).collect(Collectors.joining(", "));
     }

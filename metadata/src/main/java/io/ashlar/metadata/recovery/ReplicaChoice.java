@@ -40,7 +40,7 @@ record ReplicaChoice(List<Found> members, Position position, boolean isInSync) {
         }
 
         static Found empty(NodeId node, PgId group, DeviceId device) {
-            return new Found(node, new Replica(group, device, 0, 0, 0, false, List.of()));
+            return new Found(node, new Replica(group, device, 0, 0, 0, false, List.of(), 0));
         }
     }
 

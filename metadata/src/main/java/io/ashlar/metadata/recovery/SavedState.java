@@ -2,7 +2,9 @@ package io.ashlar.metadata.recovery;
 
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -16,6 +18,10 @@ public record SavedState(StateExport export, String origin, boolean mayBeOld) {
 
     public ControlState state() {
         return export.state();
+    }
+
+    public List<String> volumeNames() {
+        return state().volumes().values().stream().map(VolumeRecord::name).distinct().toList();
     }
 
     public Branch branch() {

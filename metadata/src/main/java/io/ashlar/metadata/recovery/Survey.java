@@ -40,18 +40,6 @@ public record Survey(NodeRecord node, String key, List<Replica> replicas) {
             layers = List.copyOf(layers);
         }
 
-        /** A replica in a pool that has never been split. */
-        public Replica(
-                PgId group,
-                DeviceId device,
-                long epoch,
-                long sequence,
-                long committed,
-                boolean isLearning,
-                List<Layer> layers) {
-            this(group, device, epoch, sequence, committed, isLearning, layers, 0);
-        }
-
         /** What this replica, or a child of it, is after a split. */
         public Replica as(PgId other, int count) {
             return new Replica(
@@ -79,9 +67,5 @@ public record Survey(NodeRecord node, String key, List<Replica> replicas) {
      *
      * @param lacksFragments whether it has encoded blocks that the listed devices cannot restore
      */
-    public record Layer(VolumeId volume, long layer, long lastChunk, boolean lacksFragments) {
-        public Layer(VolumeId volume, long layer, long lastChunk) {
-            this(volume, layer, lastChunk, false);
-        }
-    }
+    public record Layer(VolumeId volume, long layer, long lastChunk, boolean lacksFragments) {}
 }

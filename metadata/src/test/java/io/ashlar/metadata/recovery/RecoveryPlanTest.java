@@ -61,12 +61,13 @@ class RecoveryPlanTest {
                 sequence,
                 sequence - 1,
                 false,
-                List.of(layers));
+                List.of(layers),
+                0);
     }
 
     private static Replica learner(int node, long epoch, long sequence) {
         return new Replica(
-                GROUP, Fixture.device(node, 0), epoch, sequence, sequence - 1, true, List.of());
+                GROUP, Fixture.device(node, 0), epoch, sequence, sequence - 1, true, List.of(), 0);
     }
 
     private static Survey survey(int node, Replica... replicas) {
@@ -82,7 +83,9 @@ class RecoveryPlanTest {
                 new RecoveryPlan(
                         new SavedState(new StateExport(state, 1000, 1), "a test", mayBeOld),
                         List.of(surveys),
-                        NOW);
+                        NOW,
+                        false,
+                        (_, _) -> false);
         ByteBuf bytes = Unpooled.buffer();
         StateExportCodec.writeState(bytes, plan.state());
         assertThat(SnapshotCodec.read(bytes).state()).isEqualTo(plan.state());
@@ -100,7 +103,8 @@ class RecoveryPlanTest {
     @Test
     void aCurrentStateHoldsNothingAndReusesNoId() {
         ControlState old = cluster.state();
-        RecoveryPlan plan = plan(survey(1, replica(1, GROUP, epoch, 9, new Layer(db, 1, 1))));
+        RecoveryPlan plan =
+                plan(survey(1, replica(1, GROUP, epoch, 9, new Layer(db, 1, 1, false))));
         ControlState state = plan.state();
 
         assertThat(state.recovery().isOpen()).isFalse();
@@ -141,7 +145,7 @@ class RecoveryPlanTest {
                         .withImports(
                                 ImportBook.EMPTY.with(
                                         db, new ImportRecord(new UUID(7, 8), 0, true, 0)));
-        Survey complete = survey(1, replica(1, GROUP, epoch, 9, new Layer(db, 1, 1)));
+        Survey complete = survey(1, replica(1, GROUP, epoch, 9, new Layer(db, 1, 1, false)));
         assertThat(plan(old, false, complete).state().mirrors()).isEqualTo(old.mirrors());
 
         for (RecoveryPlan plan :
@@ -174,7 +178,8 @@ class RecoveryPlanTest {
 
     @Test
     void theUncommittedEntriesOfADeposedPrimaryDoNotCount() {
-        Replica deposed = new Replica(GROUP, Fixture.device(1, 0), epoch, 30, 10, false, List.of());
+        Replica deposed =
+                new Replica(GROUP, Fixture.device(1, 0), epoch, 30, 10, false, List.of(), 0);
         RecoveryPlan plan = plan(survey(1, deposed), survey(2, replica(2, GROUP, epoch + 2, 20)));
         assertThat(members(plan)).isEqualTo(Fixture.nodes(2));
         assertThat(plan.groupsWithLoss()).isEmpty();
@@ -195,9 +200,9 @@ class RecoveryPlanTest {
         assertThat(members(with)).isEqualTo(Fixture.nodes(2));
         assertThat(with.groupsWithLoss()).containsExactly(GROUP);
         assertThat(members(against)).isEqualTo(Fixture.nodes(1));
-        assertThat(against.losses()).containsOnlyKeys(db);
-        assertThat(with.keepingNodes()).containsExactlyElementsOf(Fixture.nodes(2));
-        assertThat(without.keepingNodes()).isEmpty();
+        assertThat(against.losses).containsOnlyKeys("db");
+        assertThat(with.keepingNodes).containsExactlyElementsOf(Fixture.nodes(2));
+        assertThat(without.keepingNodes).isEmpty();
         assertThat(with.state().placementGroups().get(GROUP).restarts().points()).isEmpty();
         assertThat(without.state().placementGroups().get(GROUP).restarts().points())
                 .isEqualTo(restarts.points());
@@ -231,7 +236,7 @@ class RecoveryPlanTest {
         PgId elsewhere = new PgId(1, saved.base() ^ 1);
 
         RecoveryPlan plan =
-                plan(survey(1, replica(1, elsewhere, epoch, 9, new Layer(clone, 2, 0))));
+                plan(survey(1, replica(1, elsewhere, epoch, 9, new Layer(clone, 2, 0, false))));
 
         assertThat(plan.state().volumes().get(clone).layers().below())
                 .isEqualTo(saved.layers().below());
@@ -301,8 +306,8 @@ class RecoveryPlanTest {
                                         GROUP,
                                         epoch,
                                         9,
-                                        new Layer(db, 1, 1),
-                                        new Layer(db, 4, 301))));
+                                        new Layer(db, 1, 1, false),
+                                        new Layer(db, 4, 301, false))));
         VolumeRecord volume = plan.state().volumes().get(db);
         assertThat(volume.layers().beneath(db))
                 .anyMatch(span -> span.contains(new ChunkId(db, 4, 301)) && span.isWhole());
@@ -320,20 +325,20 @@ class RecoveryPlanTest {
                 plan(
                         survey(
                                 1,
-                                replica(1, GROUP, epoch, 9, new Layer(unknown, 1, 6)),
+                                replica(1, GROUP, epoch, 9, new Layer(unknown, 1, 6, false)),
                                 replica(
                                         1,
                                         new PgId(2000, 0),
                                         1,
                                         1,
-                                        new Layer(inUnknownPool, 1, 0))));
+                                        new Layer(inUnknownPool, 1, 0, false))));
         ControlState state = plan.state();
         VolumeRecord volume = state.volumes().get(unknown);
         assertThat(volume.name()).isEqualTo("recovered-7");
         assertThat(volume.placementGroup(6, state.pools().get(1))).isEqualTo(GROUP);
         assertThat(volume.chunkCount()).isEqualTo(7);
         assertThat(holds(plan, unknown)).containsExactly(Hold.UNKNOWN);
-        assertThat(plan.unknownPools()).containsExactly(2000);
+        assertThat(plan.unknownPools).containsExactly(2000);
         assertThat(state.nextPoolId()).isGreaterThan(2000);
         assertThat(state.nextVolumeId()).isGreaterThan(inUnknownPool.value());
     }
@@ -343,7 +348,7 @@ class RecoveryPlanTest {
         Placement group = new Placement(new NodeId(1), Fixture.nodes(1, 2, 3));
         cluster.applied(new ClusterCommand.CreatePool("other", 3, 2, List.of(group, group)));
         PgId there = new PgId(2, 1);
-        Replica arrived = replica(1, there, epoch, 5, new Layer(db, 1, 4));
+        Replica arrived = replica(1, there, epoch, 5, new Layer(db, 1, 4, false));
 
         RecoveryPlan moved = plan(survey(1, arrived));
         assertThat(holds(moved, db)).contains(Hold.MOVED);
@@ -351,7 +356,7 @@ class RecoveryPlanTest {
                 .isEqualTo(there);
 
         RecoveryPlan moving =
-                plan(survey(1, arrived, replica(1, GROUP, epoch, 9, new Layer(db, 1, 1))));
+                plan(survey(1, arrived, replica(1, GROUP, epoch, 9, new Layer(db, 1, 1, false))));
         assertThat(holds(moving, db)).contains(Hold.MOVING);
         assertThat(moving.state().volumes().get(db).pool()).isEqualTo(1);
     }

@@ -51,6 +51,7 @@ class RecoveryProposalTest {
         List<Survey.Replica> replicas = List.of();
         Set<DeviceId> opened = Set.of();
         ControlState first;
+        boolean isFull;
 
         Nodes(Inventory... all) {
             this.all = List.of(all);
@@ -78,6 +79,13 @@ class RecoveryProposalTest {
                         return new Survey(node.node().withDeviceBytes(own), "", found);
                     })
                     .toList();
+        }
+
+        @Override
+        public void prepare(ControlState state) {
+            if (isFull) {
+                throw new IllegalStateException("the metadata disk is full");
+            }
         }
 
         @Override
@@ -143,6 +151,48 @@ class RecoveryProposalTest {
         propose(nodes, null).apply();
         assertThat(nodes.steps).containsExactly("stamp 1", "stamp 3", "begin");
         assertThat(nodes.first.recovery().held()).isEmpty();
+    }
+
+    @Test
+    void noNodeIsStampedIfTheFirstCannotStoreTheState() {
+        var nodes = new Nodes(node(1), node(2), node(3));
+        nodes.isFull = true;
+        assertThatThrownBy(propose(nodes, null)::apply).hasMessageContaining("full");
+        assertThat(nodes.steps).isEmpty();
+    }
+
+    @Test
+    void chunksInAnUnknownPoolNeedAConsentThatNamesTheirVolumes() {
+        var nodes = new Nodes(node(1), node(2), node(3));
+        var layers =
+                List.of(
+                        new Survey.Layer(db, 2, 0, false),
+                        new Survey.Layer(new VolumeId(77), 1, 0, false));
+        nodes.replicas =
+                List.of(new Survey.Replica(new PgId(9, 0), deviceOf(1), 1, 9, 9, false, layers, 0));
+        assertThat(propose(nodes, null).missingConsents())
+                .contains("--accept-loss db,recovered-77");
+    }
+
+    @Test
+    void aRecordedDivergenceOutlastsTheTrimmingOfTheTimeline() {
+        History history = state.history();
+        for (int term = 3; term < 3 + Timeline.SEGMENTS_MAX; term++) {
+            history = history.beginning(term, 100 + term, term);
+        }
+        Timeline trimmed = state.at(1000).withHistory(history).timeline();
+        assertThat(trimmed.divergesFrom(diverged().timeline())).isFalse();
+        assertThat(trimmed.divergesFrom(diverged().timeline().ended())).isTrue();
+        assertThat(diverged().timeline().divergesFrom(diverged().timeline().ended())).isFalse();
+    }
+
+    @Test
+    void aBackupOfARecoveredClusterIsUsedForDisksWithoutStampsAndExports() {
+        var nodes = new Nodes(node(1, null, Stamp.of(0)), node(2, null, Stamp.of(0)));
+        var backup = Optional.of(new StateExport(recovered(), 1000, 2));
+        var choices = new Choices(Set.of("3"), Optional.empty(), Set.of("*"), false, backup);
+        assertThat(new RecoveryProposal(nodes, choices, NOW).missingConsents())
+                .containsExactly("--accept-old-state");
     }
 
     @Test
@@ -297,7 +347,8 @@ class RecoveryProposalTest {
                                 9,
                                 9,
                                 false,
-                                List.of(new Survey.Layer(db, 1, 0, true))));
+                                List.of(new Survey.Layer(db, 1, 0, true)),
+                                0));
         assertThat(propose(coded, null).missingConsents()).containsExactly("--accept-loss db");
         assertThat(propose(coded, null).report()).contains("volume db: encoded blocks");
     }

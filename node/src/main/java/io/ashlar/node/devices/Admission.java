@@ -1,6 +1,7 @@
 package io.ashlar.node.devices;
 
 import io.ashlar.common.DeviceId;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
@@ -8,11 +9,11 @@ import java.util.OptionalLong;
  * Which devices a node opens and formats.
  *
  * @param generation with which new devices are stamped; empty if none may be formatted
- * @param foreign the devices that stay closed, each with the reason
+ * @param foreign the devices that stay closed, each with the volumes that it may have data of
  * @param isFormerNode whether the node has run before, so that an empty directory may be the mount
  *     point of a disk with data
  */
 public record Admission(
-        OptionalLong generation, Map<DeviceId, String> foreign, boolean isFormerNode) {
+        OptionalLong generation, Map<DeviceId, List<String>> foreign, boolean isFormerNode) {
     public static final Admission NEW_CLUSTER = new Admission(OptionalLong.of(0), Map.of(), false);
 }

@@ -45,21 +45,26 @@ final class DeviceLayout {
      */
     private static final String REPLACES = DataDirectory.REPLACES_PREFIX;
 
-    /** The same, on a node that has lost the list of its devices. */
+    /** The same, for whichever device was there. */
     private static final String REPLACES_UNKNOWN = DataDirectory.NEW_DISK_MARKER;
 
     private static final String RESTART = ", then restart the node";
 
     /** The action for one directory. */
     sealed interface Action {
+        /** It holds a device, or is matched to one. */
+        sealed interface Existing extends Action {
+            DeviceId device();
+        }
+
         /** It holds this device. */
-        record Open(DeviceId device) implements Action {}
+        record Open(DeviceId device) implements Existing {}
 
         /** It holds this device, and the disk of its index has another mount point. */
-        record OpenWithMovedIndex(DeviceId device, Path index) implements Action {}
+        record OpenWithMovedIndex(DeviceId device, Path index) implements Existing {}
 
         /** It holds, or is matched to, an unusable device. */
-        record LeaveOut(DeviceId device, String reason) implements Action {}
+        record LeaveOut(DeviceId device, String reason) implements Existing {}
 
         /**
          * It is matched to a device that has not failed, but is not mounted or not accessible.
@@ -67,7 +72,7 @@ final class DeviceLayout {
          *
          * @param reason includes the remedy
          */
-        record Absent(DeviceId device, String reason) implements Action {}
+        record Absent(DeviceId device, String reason) implements Existing {}
 
         /** It is new, and no device is missing. */
         record Format() implements Action {}
@@ -214,10 +219,14 @@ final class DeviceLayout {
             return;
         }
         Path unknown = path.resolve(REPLACES_UNKNOWN);
-        if (lastSeenIn(path).stream().allMatch(placeholder(path)::equals)
-                && Files.exists(unknown)) {
-            missing.remove(placeholder(path));
-            actions.put(path, new Action.FormatConfirmed(unknown, Optional.empty()));
+        if (Files.exists(unknown)) {
+            Optional<DeviceId> former = lastSeenIn(path).filter(missing::contains);
+            former.ifPresent(missing::remove);
+            actions.put(
+                    path,
+                    new Action.FormatConfirmed(
+                            unknown, former.filter(id -> !id.equals(placeholder(path)))));
+            return;
         }
         for (DeviceId id : lastSeen.keySet()) {
             if (Files.exists(marker(path, id))) {

@@ -58,7 +58,7 @@ public final class DeviceSet implements AutoCloseable {
         volatile @Nullable ChunkDevice device; // also read without the lock
         @Nullable String failure;
         boolean isAbsent;
-        boolean isForeign;
+
         boolean isBusy;
 
         Slot(Path path) {
@@ -149,7 +149,16 @@ public final class DeviceSet implements AutoCloseable {
      * @param description the directory, or why the device is not usable
      */
     public record Found(
-            DeviceId id, Path directory, Inventory.Condition condition, String description) {}
+            DeviceId id, Path directory, Inventory.Condition condition, String description) {
+        /** Whether the directory has its files, usable or not. */
+        public boolean isPresent() {
+            try {
+                return RocksChunkDevice.identify(directory).equals(Optional.of(id));
+            } catch (DeviceException _) {
+                return false;
+            }
+        }
+    }
 
     /**
      * The devices that {@link #open} would find. Writes nothing.
@@ -161,36 +170,12 @@ public final class DeviceSet implements AutoCloseable {
         try {
             DeviceLayout.plan(directory, configuration, MountTable.SYSTEM, true)
                     .forEach((path, action) -> {
-                        switch (action) {
-                            case Action.Open(DeviceId id) -> {
-                                RocksChunkDevice.checkOwner(
-                                        configuration.device(path, new BootTimeClock()));
-                                devices.add(
-                                        new Found(
-                                                id,
-                                                path,
-                                                Inventory.Condition.USABLE,
-                                                path.toString()));
-                            }
-                            case Action.OpenWithMovedIndex(DeviceId id, _) ->
-                                    devices.add(
-                                            new Found(
-                                                    id,
-                                                    path,
-                                                    Inventory.Condition.USABLE,
-                                                    path.toString()));
-                            case Action.LeaveOut(DeviceId id, String reason) ->
-                                    devices.add(
-                                            new Found(
-                                                    id,
-                                                    path,
-                                                    Inventory.Condition.FAILED,
-                                                    "it has failed: " + reason));
-                            case Action.Absent(DeviceId id, String reason) ->
-                                    devices.add(
-                                            new Found(
-                                                    id, path, Inventory.Condition.ABSENT, reason));
-                            case Action.Format _, Action.FormatConfirmed _ -> {}
+                        if (action instanceof Action.Open) {
+                            RocksChunkDevice.checkOwner(
+                                    configuration.device(path, new BootTimeClock()));
+                        }
+                        if (action instanceof Action.Existing existing) {
+                            devices.add(found(existing, path));
                         }
                     });
             return devices;
@@ -198,6 +183,17 @@ public final class DeviceSet implements AutoCloseable {
             directory.withdrawNewClaim();
             throw OperatorException.start(e);
         }
+    }
+
+    private static Found found(Action.Existing action, Path path) {
+        return switch (action) {
+            case Action.LeaveOut(DeviceId id, String reason) ->
+                    new Found(id, path, Inventory.Condition.FAILED, "it has failed: " + reason);
+            case Action.Absent(DeviceId id, String reason) ->
+                    new Found(id, path, Inventory.Condition.ABSENT, reason);
+            default ->
+                    new Found(action.device(), path, Inventory.Condition.USABLE, path.toString());
+        };
     }
 
     private void openAll() {
@@ -240,11 +236,8 @@ public final class DeviceSet implements AutoCloseable {
 
     private DeviceId apply(Action action, Slot slot) {
         return switch (action) {
-            case Action.Open(DeviceId id) when admission.foreign().containsKey(id) ->
-                    leaveClosed(slot, id);
-            case Action.OpenWithMovedIndex(DeviceId id, _)
-                    when admission.foreign().containsKey(id) ->
-                    leaveClosed(slot, id);
+            case Action.Existing existing when admission.foreign().containsKey(existing.device()) ->
+                    leaveClosed(slot, existing.device());
             case Action.Open(DeviceId id) -> open(slot, id);
             case Action.LeaveOut(DeviceId id, String reason) -> leaveOut(slot, id, reason);
             case Action.OpenWithMovedIndex(DeviceId id, Path index) -> open(slot, id, index);
@@ -308,9 +301,9 @@ public final class DeviceSet implements AutoCloseable {
 
     private DeviceId leaveClosed(Slot slot, DeviceId id) {
         slot.id = id;
-        slot.failure = admission.foreign().get(id);
-        slot.isForeign = true;
-        LOG.warn("device {} in {} is foreign, and is not opened: {}", id, slot.path, slot.failure);
+        slot.failure = "it belongs to another history than the cluster";
+
+        LOG.warn("device {} in {} is foreign, and is not opened", id, slot.path);
         return id;
     }
 
@@ -484,7 +477,7 @@ public final class DeviceSet implements AutoCloseable {
                                 slot.working(),
                                 Optional.ofNullable(slot.failure),
                                 configuration.indexDiskOf(slot.path),
-                                slot.isForeign));
+                                Optional.ofNullable(admission.foreign().get(slot.id))));
             }
         }
         return all;
@@ -515,7 +508,7 @@ public final class DeviceSet implements AutoCloseable {
                 old.close();
             }
             checkIsNewDisk(slot.path, id, isAbsent);
-            if (slot.isForeign) {
+            if (admission.foreign().containsKey(id)) {
                 wipe(slot.path, id);
             }
             ChunkDevice device = replace(slot.path, id, mayBeLastCopy);
@@ -524,7 +517,6 @@ public final class DeviceSet implements AutoCloseable {
                 slot.id = device.id();
                 slot.failure = null;
                 slot.isAbsent = false;
-                slot.isForeign = false;
             }
             LOG.info("device {} in {} takes the place of {}", device.id(), slot.path, id);
             return device;

@@ -7,7 +7,6 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.metadata.ControlPlaneRepair;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.MetadataConfig;
-import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.recovery.Branch;
@@ -31,7 +30,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,9 +40,6 @@ import org.slf4j.LoggerFactory;
 public final class ControlPlaneStart {
     /** In the rejoin marker: the node has found its Raft log to be an earlier image. */
     private static final String WENT_BACK = "went-back";
-
-    /** In the rejoin marker: the operator gives up the node's kept replicas. */
-    private static final String DISCARD = "discard-newer-data";
 
     private static final String NO_LOG =
             "this node has no Raft log in %s that it can use; mount that disk, or stop the node and run 'ashlar node rejoin'. If a majority of the voters is lost, run 'ashlar recovery start'. If the cluster is new, start it with bootstrap";
@@ -118,6 +113,9 @@ public final class ControlPlaneStart {
                 generation = own;
                 return false;
             }
+            LOG.warn(
+                    "the Raft log of {} lacks entries that it had committed: it was restored from an earlier image",
+                    config.node());
             files.write(files.rejoinMarker(), WENT_BACK);
         }
         long awaited = Math.max(own, files.superseded().map(Successor::generation).orElse(0L));
@@ -167,7 +165,7 @@ public final class ControlPlaneStart {
                 new Branch(
                         generation,
                         cluster.map(ControlState::timeline).orElseGet(repair::storedTimeline));
-        disks.usable().stream()
+        disks.present()
                 .filter(each -> !branch.includes(each) && each.stamp().generation() == generation)
                 .forEach(files::noteDivergence);
         boolean isFormerNode =
@@ -181,11 +179,8 @@ public final class ControlPlaneStart {
                     "{} rejoins with an empty Raft log, and votes once it has caught up",
                     config.node());
         }
-        Predicate<Inventory.Device> isUsed =
-                each ->
-                        branch.includes(each)
-                                && files.divergence(each.id(), generation).equals(Timeline.NONE);
-        return new Admission(OptionalLong.of(generation), disks.foreign(isUsed), isFormerNode);
+        return new Admission(
+                OptionalLong.of(generation), disks.foreign(branch::includes), isFormerNode);
     }
 
     private boolean isIn(Optional<ControlState> state) {
@@ -225,9 +220,6 @@ public final class ControlPlaneStart {
                     Runnable adopt = () -> replicas.adopt(clusterState());
                     device.stamp().enter(generation, disks.stampOf(device)::write, adopt);
                 }
-            }
-            if (files.read(files.rejoinMarker()).contains(DISCARD)) {
-                opened.values().forEach(replicas -> replicas.discardNewer(clusterState()));
             }
         } catch (DeviceException e) {
             throw OperatorException.start(e);

@@ -2,14 +2,12 @@ package io.ashlar.node.recovery;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.ControlPlaneRepair;
-import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.recovery.Branch;
 import io.ashlar.metadata.state.ControlState;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,14 +38,13 @@ record HistoryCheck(NodeId self, ControlPlaneRepair repair, Branch own, LocalDis
                 }
             }
         }
-        return !hasGoneBack(running);
+        return !repair.hasGoneBack(own.generation(), running, exportedIndex());
     }
 
     private NotReady report(Voter peer, ControlState state) {
         try {
             if (!state.history().diverged().contains(self)) {
-                repair.submit(
-                        own.generation(), peer, state, new ClusterCommand.ReportDivergence(self));
+                repair.reportDivergence(own.generation(), peer, state);
             }
         } catch (IOException e) {
             LOG.debug(
@@ -61,28 +58,13 @@ record HistoryCheck(NodeId self, ControlPlaneRepair repair, Branch own, LocalDis
                         .formatted(peer.node().value(), self.value()));
     }
 
-    /** Whether the Raft log lacks entries that this node is known to have committed. */
-    private boolean hasGoneBack(List<Voter> running) {
-        long exported =
-                disks.usable().stream()
-                        .filter(own::includes)
-                        .flatMap(device -> device.export().stream())
-                        .filter(export -> export.export().generation() == own.generation())
-                        .mapToLong(export -> export.state().timeline().index())
-                        .max()
-                        .orElse(0);
-        long committed = Math.max(repair.commitIndexKnownTo(own.generation(), running), exported);
-        OptionalLong last =
-                committed > 0 ? repair.lastStoredIndex(own.generation()) : OptionalLong.empty();
-        if (last.isEmpty() || last.getAsLong() >= committed) {
-            return false;
-        }
-        LOG.warn(
-                "the Raft log of {} ends at index {}, but the node had committed {}: it was restored from an earlier image",
-                self,
-                last.getAsLong(),
-                committed);
-        repair.refuseDuplicate(own.generation(), running);
-        return true;
+    private long exportedIndex() {
+        return disks.usable().stream()
+                .filter(own::includes)
+                .flatMap(device -> device.export().stream())
+                .filter(export -> export.export().generation() == own.generation())
+                .mapToLong(export -> export.state().timeline().index())
+                .max()
+                .orElse(0);
     }
 }

@@ -5,7 +5,6 @@ import io.ashlar.metadata.ControlPlaneRepair;
 import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.recovery.Branch;
 import io.ashlar.metadata.recovery.Inventory;
-import io.ashlar.metadata.recovery.RecoveryReport;
 import io.ashlar.metadata.recovery.SavedState;
 import io.ashlar.metadata.recovery.Stamp;
 import io.ashlar.metadata.state.ControlState;
@@ -23,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The stamps and state exports on a node's disks. Reading them opens no device. */
 final class LocalDisks {
@@ -40,25 +40,29 @@ final class LocalDisks {
         var files = new MetadataFiles(node.metadataDirectory());
         var logged = new Branch(repair.storedGeneration().orElse(-1), repair.storedTimeline());
         for (DeviceSet.Found found : DeviceSet.examine(node, directory)) {
-            directories.put(found.id(), found.directory());
             Path disk = node.diskOf(found.directory());
-            boolean isUsable = found.condition() == Inventory.Condition.USABLE;
-            Optional<SavedState> export = isUsable ? exportOn(disk, node) : Optional.empty();
+            boolean isPresent = found.isPresent();
+            if (isPresent) {
+                directories.put(found.id(), found.directory());
+            }
+            Optional<SavedState> export = isPresent ? exportOn(disk, node) : Optional.empty();
             Branch exported = export.map(SavedState::branch).orElse(new Branch(0, Timeline.NONE));
-            Stamp stamp = isUsable ? stampOf(found.directory(), disk, exported) : Stamp.of(0);
-            var diverged =
-                    new Branch(
-                            stamp.generation(), files.divergence(found.id(), stamp.generation()));
+            Stamp stamp = isPresent ? stampOf(found.directory(), disk, exported) : Stamp.of(0);
             // Exports lag, and may fail. The node's timeline says how the device has continued.
-            Branch branch = new Branch(stamp.generation(), Timeline.NONE).or(exported);
-            branch = branch.or(diverged.timeline().segments().isEmpty() ? logged : diverged);
+            Timeline timeline =
+                    files.divergence(found.id(), stamp.generation())
+                            .orElse(
+                                    new Branch(stamp.generation(), Timeline.NONE)
+                                            .or(exported)
+                                            .or(logged)
+                                            .timeline());
             devices.add(
                     new Inventory.Device(
                             found.id(),
                             found.condition(),
                             found.description(),
                             stamp,
-                            branch.timeline(),
+                            timeline,
                             export));
         }
     }
@@ -84,21 +88,35 @@ final class LocalDisks {
     }
 
     Optional<ControlState> newestState() {
-        return distinct.keySet().stream().max(StateExport.BY_AGE).map(StateExport::state);
+        return usable().stream()
+                .flatMap(each -> each.export().stream())
+                .map(SavedState::export)
+                .max(StateExport.BY_AGE)
+                .map(StateExport::state);
     }
 
     StampFile stampOf(Inventory.Device device) {
         return new StampFile(Objects.requireNonNull(directories.get(device.id())));
     }
 
-    /** The devices that are not selected, each with a description for health. */
-    Map<DeviceId, String> foreign(Predicate<Inventory.Device> isSelected) {
-        String text = "it belongs to another history than the cluster, and has ";
-        return usable().stream()
+    /** Those whose files are there, also if they have failed. */
+    Stream<Inventory.Device> present() {
+        return devices.stream().filter(each -> directories.containsKey(each.id()));
+    }
+
+    /**
+     * The devices that are not selected, each with its volumes; an asterisk if they are unknown.
+     */
+    Map<DeviceId, List<String>> foreign(Predicate<Inventory.Device> isSelected) {
+        return present()
                 .filter(isSelected.negate())
                 .collect(
                         Collectors.toMap(
                                 Inventory.Device::id,
-                                each -> text + RecoveryReport.contents(each.export())));
+                                each ->
+                                        each.export()
+                                                .filter(export -> !export.mayBeOld())
+                                                .map(SavedState::volumeNames)
+                                                .orElse(List.of("*"))));
     }
 }

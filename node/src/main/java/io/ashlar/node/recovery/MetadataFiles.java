@@ -100,9 +100,11 @@ public record MetadataFiles(Path directory) {
         delete(supersededMarker());
     }
 
-    /** The timeline of a device that is foreign to its own generation; otherwise it is empty. */
-    Timeline divergence(DeviceId device, long generation) {
-        return ControlPlaneRepair.timelineIn(divergenceDirectory(device, generation));
+    /** The timeline of a device that is foreign to its own generation. */
+    Optional<Timeline> divergence(DeviceId device, long generation) {
+        return Optional.of(ControlPlaneRepair.timelineIn(divergenceDirectory(device, generation)))
+                .filter(stored -> !stored.equals(Timeline.NONE))
+                .map(Timeline::ended);
     }
 
     private Path divergenceDirectory(DeviceId device, long generation) {

@@ -175,8 +175,12 @@ public final class RemoteNodes implements Participants, AutoCloseable {
 
     /** The state can be far larger than a request, so it is handed over in a file. */
     @Override
-    public void begin(ControlState state, Set<DeviceId> devices) {
+    public void prepare(ControlState state) {
         new MetadataFiles(self.metadataDirectory()).writeRecoveredState(state);
+    }
+
+    @Override
+    public void begin(ControlState state, Set<DeviceId> devices) {
         Builder step = step("begin").generation(state.recovery().generation());
         take(self.node(), step, devices, Boolean.class);
     }

@@ -62,26 +62,13 @@ record StoredMetadata(ControlState state, TimerChoice timerChoice) implements Me
     }
 
     LocalRaft raft() {
-        return new LocalRaft() {
-            @Override
-            public long term() {
-                return 0;
-            }
+        return new NoRaft(0, Set.of(), false);
+    }
 
-            @Override
-            public Set<NodeId> voters() {
-                return Set.of();
-            }
-
-            @Override
-            public boolean canVote() {
-                return false;
-            }
-
-            @Override
-            public CompletableFuture<Void> takeOut(NodeId node) {
-                return CompletableFuture.failedFuture(new EngineException(NO_RAFT));
-            }
-        };
+    private record NoRaft(long term, Set<NodeId> voters, boolean canVote) implements LocalRaft {
+        @Override
+        public CompletableFuture<Void> takeOut(NodeId node) {
+            return CompletableFuture.failedFuture(new EngineException(NO_RAFT));
+        }
     }
 }

@@ -76,7 +76,7 @@ final class OneNode implements AutoCloseable {
                                 Optional.of(devices.get(i)),
                                 Optional.empty(),
                                 Optional.empty(),
-                                false))
+                                Optional.empty()))
                 .toList();
     }
 

@@ -90,7 +90,9 @@ final class RecoveredGroupsTest {
                     new RecoveryPlan(
                             new SavedState(new StateExport(saved, 0, 1), "a test", true),
                             List.of(survey),
-                            1);
+                            1,
+                            false,
+                            (_, _) -> false);
             assertThat(plan.groupsWithLoss()).containsExactly(OneNode.GROUP);
             stored.adopt(plan.state());
             assertThat(device.load(OneNode.GROUP).log())
@@ -126,7 +128,7 @@ final class RecoveredGroupsTest {
                 metadata.apply(new ClusterCommand.ReleaseVolumes(List.of(db)));
                 metadata.apply(new ClusterCommand.FinishRecovery());
                 // The visible block is merged into the first layer, over the one that it shadowed.
-                await(() -> layers(stored).equals(List.of(new Survey.Layer(db, 1, 0))));
+                await(() -> layers(stored).equals(List.of(new Survey.Layer(db, 1, 0, false))));
                 groups.stop();
             }
             assertThat(bugs).isEmpty();

@@ -17,6 +17,7 @@ import io.ashlar.node.exit.OperatorException;
 import io.ashlar.testsupport.Fixtures;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -85,14 +86,12 @@ final class RecoveredNodeTest {
         node.stop();
         node.mount("two");
         node.start();
-        node.await("/v1/health", "DEVICE_FOREIGN", late, "[db]");
+        node.await("/v1/health", "DEVICE_FOREIGN", late);
         node.awaitReady();
-        assertThat(
-                        node.send(
-                                "POST",
-                                "/v1/nodes/1/devices/" + late + "/replace",
-                                "{\"force\":true}"))
-                .contains("--wipe");
+        for (String request : List.of("{\"force\":true}", "{\"acceptLoss\":[\"da*\"]}")) {
+            assertThat(node.send("POST", "/v1/nodes/1/devices/" + late + "/replace", request))
+                    .contains("--wipe --accept-loss db");
+        }
         assertThatThrownBy(() -> node.recover(NO_OPTIONS, true))
                 .hasMessageContainingAll("--keep", first, late);
         assertThat(node.filesIn("two")).isEqualTo(files);
@@ -105,7 +104,7 @@ final class RecoveredNodeTest {
                         node.send(
                                 "POST",
                                 "/v1/nodes/1/devices/" + first + "/replace",
-                                "{\"wipe\":true}"))
+                                "{\"acceptLoss\":[\"d*\"]}"))
                 .contains("\"failed\":\"" + first);
         assertThat(node.filesIn("one").keySet())
                 .noneMatch(file -> file.toString().startsWith("aside"));
@@ -113,7 +112,32 @@ final class RecoveredNodeTest {
         node.stop();
         node.start();
         node.awaitReady();
-        assertThat(node.send("GET", "/v1/local", "")).doesNotContain("foreign", first);
+        assertThat(node.send("GET", "/v1/local", "")).doesNotContain("\"foreign\":true", first);
+    }
+
+    @Test
+    void aDiskThatReturnsAfterItWasReplacedIsForeign() throws Exception {
+        node.stop();
+        String late = node.deviceIn("two");
+        node.unmount("two");
+        node.start();
+        node.recover(choices(late, null, "db"), true);
+        node.awaitReady();
+        node.stop();
+        Files.createFile(node.home.resolve("two").resolve(DataDirectory.NEW_DISK_MARKER));
+        node.start();
+        node.awaitReady();
+        assertThat(node.deviceIn("two")).isNotEqualTo(late);
+
+        node.stop();
+        Path file = node.home.resolve("node.yaml");
+        Files.writeString(
+                file, Files.readString(file).replace("[one, two]", "[one, two, two.away]"));
+        node.start();
+        node.await("/v1/health", "DEVICE_FOREIGN", late);
+        node.awaitReady();
+        assertThat(node.send("POST", "/v1/nodes/1/devices/" + late + "/replace", "{}"))
+                .contains("--wipe --accept-loss db");
     }
 
     @Test
@@ -137,7 +161,7 @@ final class RecoveredNodeTest {
                     .isInstanceOf(OperatorException.class);
             second.awaitReady();
             node.await("/v1/status", "HEALTHY");
-            assertThat(second.send("GET", "/v1/local", "")).doesNotContain("foreign");
+            assertThat(second.send("GET", "/v1/local", "")).doesNotContain("\"foreign\":true");
 
             // Without the list of its devices, it cannot know that this is a mount point.
             second.stop();

@@ -85,7 +85,7 @@ class DiskMonitorTest {
                             Optional.of(device()),
                             Optional.empty(),
                             Optional.empty(),
-                            false));
+                            Optional.empty()));
             attach(i, "sd" + i);
             report("sd" + i, "S" + i, GOOD);
             setReplica(SELF, i, true);

@@ -95,7 +95,7 @@ public final class StoredReplicas {
             device.chunks(group, after, PAGE, tasks::add, page::complete);
             List<ChunkId> chunks = await(page);
             for (ChunkId chunk : chunks) {
-                add(layers, new Survey.Layer(chunk.volume(), chunk.layer(), chunk.index()));
+                add(layers, new Survey.Layer(chunk.volume(), chunk.layer(), chunk.index(), false));
                 for (Stripe stripe :
                         chunk.isStripeMap() ? stripes(group, chunk) : List.<Stripe>of()) {
                     long left =

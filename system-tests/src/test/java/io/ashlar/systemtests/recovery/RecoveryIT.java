@@ -75,8 +75,7 @@ final class RecoveryIT {
                         LAST_COPY,
                         HELD,
                         Site.WIPE,
-                        RestoredImageIT.KEEP_NODE,
-                        RestoredImageIT.KEEP_CLUSTER);
+                        RestoredImageIT.KEEP);
     }
 
     @Test
@@ -438,14 +437,14 @@ final class RecoveryIT {
         // It fails at its last step, after nodes 1 and 3 have stamped their devices.
         Path obstacle = site.machines.file(2, "metadata/recovered-state");
         Files.createDirectories(obstacle.resolve("full"));
-        assertThatThrownBy(() -> site.follow(RestoredImageIT.KEEP_NODE))
+        assertThatThrownBy(() -> site.follow(RestoredImageIT.KEEP))
                 .hasMessageContaining("cannot be written");
         Site.delete(obstacle);
         site.kill(1, 2, 3);
         site.launch(1, 2, 3);
         assertThat(site.standbyReason(3).orElseThrow()).contains("repeat 'ashlar recovery start'");
 
-        assertThat(site.follow(RestoredImageIT.KEEP_NODE))
+        assertThat(site.follow(RestoredImageIT.KEEP))
                 .contains("Foreign, and left unchanged: node 1", "Volumes served at once: 2 of 2");
         site.wipe(1);
         site.awaitHealthy();
@@ -511,7 +510,7 @@ final class RecoveryIT {
         site.start(2, 3);
         site.awaitForeign(2);
         site.awaitForeign(3);
-        site.follow(RestoredImageIT.KEEP_NODE);
+        site.follow(RestoredImageIT.KEEP);
         site.wipe(1);
         site.awaitHealthy();
         site.verify("db", db);

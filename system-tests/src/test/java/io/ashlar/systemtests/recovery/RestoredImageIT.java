@@ -15,8 +15,7 @@ import tools.jackson.databind.JsonNode;
 /** Two servers and a witness, of which one machine is put back to an earlier image. */
 @Tag("recovery")
 final class RestoredImageIT {
-    static final String KEEP_NODE = "Keep the node's data";
-    static final String KEEP_CLUSTER = "Keep the cluster's data";
+    static final String KEEP = "Keep one side";
 
     private static final Path ROOT = Path.of(System.getProperty("ashlar.target"), "restored");
 
@@ -76,7 +75,7 @@ final class RestoredImageIT {
 
         assertThat(site.refusedRecovery("--stop-cluster")).contains("several histories", "--keep");
         assertThat(site.refusedRecovery("--stop-cluster --keep 2")).contains("--accept-loss db");
-        site.follow(KEEP_NODE, "--keep 2", "--keep 2 --accept-loss db");
+        site.follow(KEEP, "--keep 2", "--keep 2 --accept-loss db");
         site.follow(RecoveryIT.HELD);
         site.wipe(1);
         site.awaitHealthy();
@@ -119,7 +118,9 @@ final class RestoredImageIT {
         assertThat(site.awaitCondition("NEWER_DATA_KEPT").path("message").asString())
                 .contains("node 2", "placement groups");
 
-        site.follow(KEEP_CLUSTER);
+        assertThat(site.refusedRecovery("--stop-cluster --keep 1")).contains("--accept-loss db");
+        site.follow(KEEP, "--keep 2", "--keep 1 --accept-loss db");
+        site.follow(RecoveryIT.HELD);
         site.awaitHealthy();
         site.kill(1);
         site.verify("db", old);

@@ -362,7 +362,11 @@ final class Site {
     void wipe(int... nodes) throws Exception {
         for (int node : nodes) {
             awaitForeign(node);
-            follow(WIPE, "replace 2", "replace " + node);
+            String command = "replace " + node + " --wipe";
+            String refusal = run(1, "ashlar device " + command + " --yes").errors();
+            assertThat(refusal).contains("--wipe --accept-loss ");
+            String consent = refusal.substring(refusal.indexOf(" --accept-loss ")).stripTrailing();
+            follow(WIPE, "replace 2 --wipe --accept-loss db", command + consent);
         }
     }
 

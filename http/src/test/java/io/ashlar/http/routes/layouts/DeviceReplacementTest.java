@@ -37,7 +37,7 @@ class DeviceReplacementTest extends ApiFixture {
                         Optional.empty(),
                         Optional.of("its index is missing"),
                         Optional.of(Path.of("/srv/index")),
-                        false));
+                        Optional.empty()));
         restartWithoutDevice(1);
     }
 
