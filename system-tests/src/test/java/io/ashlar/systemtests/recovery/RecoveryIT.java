@@ -428,17 +428,17 @@ final class RecoveryIT {
         site.start(2, 3);
         site.awaitForeign(2);
         site.awaitForeign(3);
-        assertThat(site.awaitCondition("DEVICE_FOREIGN").path("message").asString())
-                .contains("later");
+        assertThat(site.run(1, "ashlar device replace 2 --wipe --accept-loss db --yes").errors())
+                .contains("--accept-loss db,later");
         assertThat(site.refusedRecovery("--stop-cluster")).contains("several histories", "--keep");
         site.awaitLeader();
         assertThat(List.of(site.diskContents(2), site.diskContents(3))).isEqualTo(late);
 
         // It fails at its last step, after nodes 1 and 3 have stamped their devices.
-        Path obstacle = site.machines.file(2, "metadata/recovered-state");
+        Path obstacle = site.machines.file(2, "metadata/bootstrap");
         Files.createDirectories(obstacle.resolve("full"));
         assertThatThrownBy(() -> site.follow(RestoredImageIT.KEEP))
-                .hasMessageContaining("cannot be written");
+                .hasMessageContaining("cannot be used");
         Site.delete(obstacle);
         site.kill(1, 2, 3);
         site.launch(1, 2, 3);

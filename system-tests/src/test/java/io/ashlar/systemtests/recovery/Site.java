@@ -42,7 +42,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class Site {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
     private static final Pattern LINE = Pattern.compile(" {4,}(\\S.*?)\\s+# on nodes? ([0-9, ]+)");
-    private static final Pattern DEVICE = Pattern.compile("device (\\S+)");
+    private static final Pattern DEVICE = Pattern.compile("(?m)^device (\\S+)");
     private static final String NETWORK = "127.77.39.";
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
