@@ -187,7 +187,9 @@ final class Site {
     }
 
     Optional<String> standbyReason(int node) throws Exception {
-        return condition(node, "NODE_STANDBY", node).map(each -> each.path("message").asString());
+        return condition(node, "NODE_STANDBY", node)
+                .map(each ->
+                        each.path("message").asString() + "; " + each.path("remedy").asString());
     }
 
     String awaitExit(int node) throws Exception {
