@@ -132,7 +132,7 @@ public final class RejoinCommand implements Runnable {
         }
     }
 
-    /** The node then joins the newest generation that answers, also if a recovery was given up. */
+    /** The node then no longer waits for a recovery that was interrupted. */
     private void mark(Path metadata, List<Path> disks) throws IOException {
         if (hasNewDisks) {
             for (Path disk : empty(disks)) {

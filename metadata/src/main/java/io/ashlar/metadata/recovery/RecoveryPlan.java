@@ -43,6 +43,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Derives the first state of a new generation (ADR 31). Pure: a dry run and a real one differ only
@@ -53,9 +54,6 @@ public final class RecoveryPlan {
     private static final long GAP = 1 << 20;
 
     private static final int POOL_GAP = 1 << 10;
-
-    private static final String UNREACHABLE =
-            "chunks in a place that the state does not know, once the recovery is finished";
 
     /** No boot has this id, so no member counts as having kept its page cache. */
     private static final UUID NO_BOOT = new UUID(0, 0);
@@ -270,19 +268,33 @@ public final class RecoveryPlan {
         ProcessId owner = surveys.getFirst().node().process();
         chunks.tailMap(new VolumeId(old.nextVolumeId()))
                 .forEach((id, ofVolume) ->
-                        RecoveredVolume.ofUnknown(state, id, ofVolume, owner)
-                                .ifPresentOrElse(
-                                        this::add,
-                                        () -> lose("recovered-" + id.value(), UNREACHABLE)));
+                        RecoveredVolume.ofUnknown(state, id, ofVolume, owner).ifPresent(this::add));
+        surveyedVolumes()
+                .filter(id -> id.value() >= old.nextVolumeId() && !state.volumes().containsKey(id))
+                .forEach(id -> lose("recovered-" + id.value(), "all its data"));
     }
 
     private void add(RecoveredVolume recovered) {
         VolumeRecord volume = recovered.volume();
         state = state.withVolume(volume.atAccessEpoch(volume.accessEpoch() + GAP, state.index()));
         recovered.holds().forEach(hold -> hold(volume.id(), hold));
-        if (!Collections.disjoint(recovered.holds(), Set.of(Hold.IN_UNKNOWN_POOL, Hold.MOVING))) {
-            lose(volume.name(), UNREACHABLE);
+        long known = old.volumes().containsKey(volume.id()) ? old.volume(volume.id()).layer() : 0;
+        if (recovered.holds().contains(Hold.IN_UNKNOWN_POOL)
+                || chunks.getOrDefault(volume.id(), new TreeMap<>()).entrySet().stream()
+                        .anyMatch(each ->
+                                !each.getKey().equals(Location.of(volume))
+                                        && each.getValue().layers().last() >= known)) {
+            lose(volume.name(), "its chunks in a place that the state does not know");
         }
+    }
+
+    /** Also those of replicas that are given up. */
+    private Stream<VolumeId> surveyedVolumes() {
+        return surveys.stream()
+                .flatMap(survey -> survey.replicas().stream())
+                .flatMap(replica -> replica.layers().stream())
+                .map(Survey.Layer::volume)
+                .distinct();
     }
 
     private void lose(String volume, String what) {
@@ -376,11 +388,7 @@ public final class RecoveryPlan {
         TreeMap<PgId, Recovery.Position> positions = new TreeMap<>();
         choices.forEach((group, choice) -> positions.put(group, choice.position()));
         long highestVolume =
-                surveys.stream()
-                        .flatMap(survey -> survey.replicas().stream())
-                        .flatMap(replica -> replica.layers().stream())
-                        .mapToLong(layer -> layer.volume().value())
-                        .reduce(old.nextVolumeId(), Math::max);
+                surveyedVolumes().mapToLong(VolumeId::value).reduce(old.nextVolumeId(), Math::max);
         int nextPool = (unknownPools.isEmpty() ? old.nextPoolId() : unknownPools.last()) + POOL_GAP;
         boolean isOpen = isOutdated || !holds.isEmpty() || old.recovery().isOpen();
         state =

@@ -175,6 +175,19 @@ class RecoveryProposalTest {
     }
 
     @Test
+    void anUnknownVolumeOnAReplicaThatIsGivenUpNeedsAConsent() {
+        var nodes = new Nodes(node(1), node(2), node(3));
+        PgId group = state.placementGroups().firstKey();
+        long epoch = state.placementGroups().get(group).epoch();
+        var layers = List.of(new Survey.Layer(new VolumeId(77), 1, 0, false));
+        nodes.replicas =
+                List.of(
+                        new Survey.Replica(group, deviceOf(1), epoch, 9, 9, false, List.of(), 0),
+                        new Survey.Replica(group, deviceOf(2), epoch + 1, 20, 20, true, layers, 0));
+        assertThat(propose(nodes, null).volumesWithLoss()).contains("recovered-77");
+    }
+
+    @Test
     void aRecordedDivergenceOutlastsTheTrimmingOfTheTimeline() {
         History history = state.history();
         for (int term = 3; term < 3 + Timeline.SEGMENTS_MAX; term++) {

@@ -8,6 +8,7 @@ import io.ashlar.common.Reason;
 import io.ashlar.common.files.DataDirectory;
 import io.ashlar.common.files.Directories;
 import io.ashlar.common.files.MountTable;
+import io.ashlar.common.time.BootTimeClock;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.identity.NodeDirectory;
@@ -175,7 +176,10 @@ final class DeviceLayout {
 
     private void planFound(DeviceId id, Path path) {
         Optional<DeviceId> former = lastSeenIn(path).filter(missing::contains);
-        if (!lastSeen.containsKey(id) && former.isPresent() && hasFailed(former.get())) {
+        if (!lastSeen.containsKey(id)
+                && former.isPresent()
+                && hasFailed(former.get())
+                && !isOwn(configuration, path)) {
             // A used disk in place of a failed one waits for 'device replace', as an empty one
             // does.
             standFor(path, former.get());
@@ -187,6 +191,16 @@ final class DeviceLayout {
                         .failureOf(id)
                         .<Action>map(reason -> new Action.LeaveOut(id, reason))
                         .orElseGet(() -> openIfWritable(id, path)));
+    }
+
+    /** Whether the device in a directory is of this cluster and node. */
+    static boolean isOwn(NodeConfiguration configuration, Path path) {
+        try {
+            RocksChunkDevice.checkOwner(configuration.device(path, new BootTimeClock()));
+            return true;
+        } catch (DeviceException _) {
+            return false;
+        }
     }
 
     /** A read-only file system is how ext4 reacts to a failing disk; a wrong mode is a mistake. */

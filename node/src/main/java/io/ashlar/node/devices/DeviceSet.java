@@ -37,6 +37,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +80,8 @@ public final class DeviceSet implements AutoCloseable {
     private final Clock clock;
     private final RandomSource random;
     private final List<Slot> slots = new CopyOnWriteArrayList<>();
+
+    private final Set<DeviceId> formatted = ConcurrentHashMap.newKeySet();
 
     /** Pool ids; read by the threads of all devices. */
     private volatile Set<Integer> compressedPools = Set.of();
@@ -238,9 +241,15 @@ public final class DeviceSet implements AutoCloseable {
         return switch (action) {
             case Action.Existing existing when admission.foreign().containsKey(existing.device()) ->
                     leaveClosed(slot, existing.device());
-            case Action.Open(DeviceId id) -> open(slot, id);
+            case Action.Open(DeviceId id) ->
+                    isAdmitted(id)
+                            ? open(slot, id)
+                            : startWithout(slot, id, mountedLate(slot.path));
             case Action.LeaveOut(DeviceId id, String reason) -> leaveOut(slot, id, reason);
-            case Action.OpenWithMovedIndex(DeviceId id, Path index) -> open(slot, id, index);
+            case Action.OpenWithMovedIndex(DeviceId id, Path index) ->
+                    isAdmitted(id)
+                            ? open(slot, id, index)
+                            : startWithout(slot, id, mountedLate(slot.path));
             case Action.Absent(DeviceId id, String reason) -> startWithout(slot, id, reason);
             case Action.Format() -> open(slot, format(slot.path));
             case Action.FormatConfirmed(Path marker, Optional<DeviceId> replaced) -> {
@@ -249,6 +258,15 @@ public final class DeviceSet implements AutoCloseable {
                 yield open(slot, format(slot.path));
             }
         };
+    }
+
+    private boolean isAdmitted(DeviceId id) {
+        return admission.admitted().test(id) || formatted.contains(id);
+    }
+
+    private static String mountedLate(Path path) {
+        return "the disk in %s was mounted after the node had read its disks; restart the node"
+                .formatted(path);
     }
 
     private DeviceId open(Slot slot, DeviceId id) {
@@ -400,6 +418,7 @@ public final class DeviceSet implements AutoCloseable {
         }
         DeviceId device = RocksChunkDevice.format(config, random);
         new StampFile(path).write(Stamp.of(admission.generation().orElseThrow()));
+        formatted.add(device);
         LOG.info("formatted {} as device {}", path, device);
         return device;
     }
@@ -679,6 +698,10 @@ public final class DeviceSet implements AutoCloseable {
             throw new DeviceException(
                     "the disk of device %s is back in %s; restart the node to use it"
                             .formatted(replaced, path));
+        }
+        boolean isWiped = present.equals(replaced) && admission.foreign().containsKey(present);
+        if (!isAdmitted(present) && !isWiped && DeviceLayout.isOwn(configuration, path)) {
+            throw new DeviceException(mountedLate(path));
         }
         if (!present.equals(replaced)
                 && directory.devices().containsKey(present)

@@ -50,6 +50,8 @@ public final class ControlPlaneStart {
     private static final String RESTORED = "its Raft log was restored from an earlier image, so ";
     private static final String RECOVERED =
             "the cluster is being recovered, or was recovered, and this node finds no leader of it; start the recovered nodes, or repeat 'ashlar recovery start'. If the recovery was given up, stop this node and run 'ashlar node rejoin'";
+    private static final String TWO_HISTORIES =
+            "this node must rejoin, but the nodes that answer run the history from before its recovery; start the recovered nodes, or choose a side with 'ashlar recovery start --stop-cluster --keep NODE'";
     private static final String UNKNOWN =
             "the cluster was recovered, and does not know this node; unless it was removed, run 'ashlar node rejoin'";
 
@@ -121,6 +123,9 @@ public final class ControlPlaneStart {
         long awaited = Math.max(own, files.superseded().map(Successor::generation).orElse(0L));
         leader = generation < awaited ? Optional.empty() : repair.leader(generation, newest);
         if (leader.isEmpty()) {
+            if (generation < own && !newest.isEmpty()) {
+                throw new NotReady(TWO_HISTORIES);
+            }
             boolean wentBack = files.read(files.rejoinMarker()).contains(WENT_BACK);
             throw new NotReady(
                     files.superseded().isPresent()
@@ -179,8 +184,7 @@ public final class ControlPlaneStart {
                     "{} rejoins with an empty Raft log, and votes once it has caught up",
                     config.node());
         }
-        return new Admission(
-                OptionalLong.of(generation), disks.foreign(branch::includes), isFormerNode);
+        return disks.admit(branch::includes, OptionalLong.of(generation), isFormerNode);
     }
 
     private boolean isIn(Optional<ControlState> state) {

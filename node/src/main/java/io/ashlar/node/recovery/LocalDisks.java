@@ -10,6 +10,7 @@ import io.ashlar.metadata.recovery.Stamp;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
 import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.devices.Admission;
 import io.ashlar.node.devices.DeviceSet;
 import io.ashlar.node.devices.StampFile;
 import io.ashlar.node.identity.NodeDirectory;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,6 +30,7 @@ import java.util.stream.Stream;
 final class LocalDisks {
     final List<Inventory.Device> devices = new ArrayList<>();
 
+    private final List<Path> disks;
     private final Map<DeviceId, Path> directories = new HashMap<>();
 
     /** Equal exports share one state in memory. */
@@ -37,6 +40,7 @@ final class LocalDisks {
      * @throws OperatorException if a disk is not this node's
      */
     LocalDisks(NodeConfiguration node, NodeDirectory directory, ControlPlaneRepair repair) {
+        disks = node.dataDirectories();
         var files = new MetadataFiles(node.metadataDirectory());
         var logged = new Branch(repair.storedGeneration().orElse(-1), repair.storedTimeline());
         for (DeviceSet.Found found : DeviceSet.examine(node, directory)) {
@@ -104,19 +108,25 @@ final class LocalDisks {
         return devices.stream().filter(each -> directories.containsKey(each.id()));
     }
 
-    /**
-     * The devices that are not selected, each with its volumes; an asterisk if they are unknown.
-     */
-    Map<DeviceId, List<String>> foreign(Predicate<Inventory.Device> isSelected) {
-        return present()
-                .filter(isSelected.negate())
-                .collect(
-                        Collectors.toMap(
-                                Inventory.Device::id,
-                                each ->
-                                        each.export()
-                                                .filter(export -> !export.mayBeOld())
-                                                .map(SavedState::volumeNames)
-                                                .orElse(List.of("*"))));
+    /** Admits the selected devices; the others are foreign. */
+    Admission admit(
+            Predicate<Inventory.Device> isSelected, OptionalLong generation, boolean isFormerNode) {
+        return new Admission(
+                generation,
+                present().filter(isSelected).map(Inventory.Device::id).collect(Collectors.toSet())
+                        ::contains,
+                present()
+                        .filter(isSelected.negate())
+                        .collect(Collectors.toMap(Inventory.Device::id, this::volumesOf)),
+                isFormerNode);
+    }
+
+    /** An asterisk if they are unknown. A disk's exports describe only its first device. */
+    private List<String> volumesOf(Inventory.Device device) {
+        return device.export()
+                .filter(export ->
+                        !export.mayBeOld() && disks.contains(directories.get(device.id())))
+                .map(SavedState::volumeNames)
+                .orElse(List.of("*"));
     }
 }

@@ -230,11 +230,8 @@ public final class RecoverySteps implements LocalRecovery {
     }
 
     private Survey survey(Set<DeviceId> listed) {
-        var admission =
-                new Admission(
-                        OptionalLong.empty(),
-                        start.disks.foreign(each -> listed.contains(each.id())),
-                        true);
+        Admission admission =
+                start.disks.admit(each -> listed.contains(each.id()), OptionalLong.empty(), true);
         String key = start.config().credentials().map(own -> own.identity().key()).orElse("");
         try (DeviceSet opened = devices.apply(admission)) {
             List<Survey.Replica> replicas =

@@ -108,7 +108,7 @@ class DeviceSetTest {
     @Test
     void aFormerNodeWithoutItsListFormatsOnlyAConfirmedDirectory() throws IOException {
         configure("one");
-        admission = new Admission(OptionalLong.of(7), Map.of(), true);
+        admission = new Admission(OptionalLong.of(7), _ -> true, Map.of(), true);
         for (int start = 0; start < 2; start++) {
             try (DeviceSet devices = open()) {
                 assertThat(devices.all())
@@ -592,6 +592,25 @@ class DeviceSetTest {
             assertThat(devices.replace(first, false).indexDirectory().orElseThrow())
                     .hasParentRaw(ssd);
         }
+    }
+
+    @Test
+    void aDiskThatWasNotExaminedIsNeitherOpenedNorReplaced() throws IOException {
+        DeviceId late = startWithIndexIn("ssd");
+        admission = new Admission(OptionalLong.of(7), id -> !id.equals(late), Map.of(), true);
+        try (DeviceSet devices = open()) {
+            assertThat(devices.working()).extracting(ChunkDevice::id).doesNotContain(late);
+            assertThat(devices.all().getFirst().failure().orElseThrow())
+                    .contains("restart the node");
+        }
+
+        Files.move(home.resolve("ssd"), home.resolve("lost"));
+        Files.createDirectory(home.resolve("ssd"));
+        try (DeviceSet devices = open()) {
+            assertThatThrownBy(() -> devices.replace(late, false))
+                    .hasMessageContaining("restart the node");
+        }
+        assertThat(home.resolve("one/blocks")).exists();
     }
 
     /** Without their index the payloads are of no use, and the rebuild needs their space. */

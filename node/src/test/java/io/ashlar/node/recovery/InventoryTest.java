@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.chunkstore.IndexLink;
+import io.ashlar.chunkstore.service.RocksChunkDevice;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.RandomSource;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.files.DataDirectory;
+import io.ashlar.common.time.BootTimeClock;
 import io.ashlar.metadata.ControlPlaneRepair;
 import io.ashlar.metadata.MetadataConfig;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.recovery.Branch;
 import io.ashlar.metadata.recovery.Inventory;
+import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.recovery.SavedState;
 import io.ashlar.metadata.recovery.Stamp;
 import io.ashlar.metadata.recovery.Survey;
@@ -26,7 +31,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,6 +61,29 @@ final class InventoryTest {
         assertThat(inventory(configuration).devices())
                 .extracting(Inventory.Device::condition)
                 .containsExactly(Inventory.Condition.USABLE, Inventory.Condition.ABSENT);
+    }
+
+    @Test
+    void theVolumesOfALargeDisksPartAreUnknown() throws IOException {
+        Path disk = configuration.dataDirectories().getFirst();
+        var export = new StateExport(metadata.state(), 1, 2);
+        new ExportDirectory(disk).write(export, RecoveryFiles.encode(export));
+        Path part = Files.createDirectory(disk.resolve("part-2"));
+        DeviceId id =
+                RocksChunkDevice.format(
+                        configuration.device(part, new BootTimeClock()), RandomSource.seeded(99));
+        try (NodeDirectory directory = configuration.openDirectory()) {
+            var disks =
+                    new LocalDisks(
+                            configuration,
+                            directory,
+                            new ControlPlaneRepair(configOf(configuration), List.of()));
+            Map<DeviceId, List<String>> foreign =
+                    disks.admit(_ -> false, OptionalLong.empty(), true).foreign();
+            assertThat(foreign.get(id)).containsExactly("*");
+            assertThat(foreign.get(RocksChunkDevice.identify(disk).orElseThrow()))
+                    .doesNotContain("*");
+        }
     }
 
     @Test
