@@ -64,6 +64,7 @@ public final class RecoverySteps implements LocalRecovery {
     private Optional<UUID> run = Optional.empty();
     private long deadlineNanos;
     private boolean isLeaving;
+    private boolean isStamped;
 
     /**
      * @param reader reads the node's disks anew
@@ -130,10 +131,11 @@ public final class RecoverySteps implements LocalRecovery {
      * Whether the node should leave the standby; no step is accepted after that.
      *
      * @param hasLostLog whether the engine has refused the present Raft log
+     * @param delay how long it stays after a recovery that was not applied
      * @throws NotReady with the reason to stay
      */
-    public synchronized boolean mayLeave(boolean hasLostLog) {
-        if (run.isPresent() && clock.nanos() - deadlineNanos < 0) {
+    public synchronized boolean mayLeave(boolean hasLostLog, Duration delay) {
+        if (run.isPresent() && clock.nanos() - deadlineNanos < (isStamped ? 0 : delay.toNanos())) {
             throw new NotReady(
                     "this node has stopped for a recovery; let 'ashlar recovery start' finish, repeat it, or restart the node");
         }
@@ -253,6 +255,7 @@ public final class RecoverySteps implements LocalRecovery {
     }
 
     private void stampDevices(long generation, Set<DeviceId> listed) {
+        isStamped = true;
         for (Inventory.Device device : start.disks.usable()) {
             if (listed.contains(device.id())) {
                 start.disks.stampOf(device).write(device.stamp().planning(generation));

@@ -17,6 +17,7 @@ import io.ashlar.node.recovery.NotReady;
 import io.ashlar.node.recovery.RecoverySteps;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +32,9 @@ final class StandbyNode {
 
     /** After a request to stop, the time for the recovery to ask again. */
     private static final Duration STOP_WAIT = Duration.ofSeconds(15);
+
+    /** Lets the stopped nodes start first, so that a diverged node sees their history again. */
+    private static final Duration RESUME_DELAY = Duration.ofSeconds(30);
 
     static final String STOPPED =
             "this node has stopped for a recovery; let 'ashlar recovery start' finish";
@@ -91,19 +95,20 @@ final class StandbyNode {
                 security.map(part -> part.api(metadata)),
                 descriptors);
         long notBefore = env.nanos() + (cause.equals(STOPPED) ? STOP_WAIT.toNanos() : 0);
+        Duration delay = cause.equals(STOPPED) ? Duration.ZERO : RESUME_DELAY;
         Task.Step poll =
                 () ->
                         steps.isAsked() || env.nanos() - notBefore >= 0
-                                ? poll(steps, hasLostLog)
+                                ? poll(() -> steps.mayLeave(hasLostLog, delay))
                                 : POLL_INTERVAL;
         components.run(Task.paced("standby", poll).onPlatformThread());
     }
 
     /** A poll may fetch a whole control state, so a slow one is repeated less often. */
-    private Duration poll(RecoverySteps steps, boolean hasLostLog) {
+    private Duration poll(BooleanSupplier mayLeave) {
         long began = components.env.nanos();
         try {
-            if (steps.mayLeave(hasLostLog)) {
+            if (mayLeave.getAsBoolean()) {
                 modes.restart();
                 return Task.END;
             }

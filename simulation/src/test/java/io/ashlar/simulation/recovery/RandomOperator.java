@@ -63,7 +63,7 @@ final class RandomOperator {
         lost.addAll(some(names, 0.15));
         keep = Optional.of(random.pick(names)).filter(_ -> random.chance(0.4));
         accepted.addAll(some(volumes, 0.3));
-        accepted.addAll(some(List.of("unknown", "all", "*"), 0.3));
+        accepted.addAll(some(List.of("unknown", "all", "v"), 0.3));
         acceptsOldState = random.chance(0.3);
         suppliesBackup = random.chance(0.3);
         return this;
