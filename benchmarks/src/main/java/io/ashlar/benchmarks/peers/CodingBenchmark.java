@@ -107,7 +107,7 @@ final class CodingBenchmark implements Runnable {
         compare("healthy", WRITES, initiator, hot, () -> {});
         cluster.request("DELETE", "/v1/volumes/hot?now=true", Map.of());
         cluster.request("DELETE", "/v1/volumes/hot-coded?now=true", Map.of());
-        cluster.await("the deleted volume is freed", () -> encodedBytes(cluster) <= BYTES);
+        cluster.await("the deleted volume is freed", () -> cluster.encodedBytes("coded") <= BYTES);
         filled(cluster, initiator, "fresh", "coded");
         printRate("encoding", BYTES, encode(cluster, 2 * BYTES));
 
@@ -149,15 +149,15 @@ final class CodingBenchmark implements Runnable {
      * pool has the default cold time.
      */
     private static Duration encode(AshlarCluster cluster, long bytes) {
-        long before = encodedBytes(cluster);
+        long before = cluster.encodedBytes("coded");
         cluster.request("PUT", "/v1/pools/coded/settings", Map.of("code", "4+2", "coldSeconds", 1));
-        cluster.await("encoding begins", () -> encodedBytes(cluster) > before);
+        cluster.await("encoding begins", () -> cluster.encodedBytes("coded") > before);
         long begun = System.nanoTime();
         cluster.await(
                 "all data is encoded",
                 () -> {
                     Workplace.sleep(Duration.ofMillis(200));
-                    JsonNode pool = capacity(cluster, "coded");
+                    JsonNode pool = cluster.capacity("coded");
                     return pool.path("encoded").path("liveBytes").asLong() > 0.99 * bytes
                             && pool.path("replicatedBytes").asLong() < 0.01 * BYTES;
                 });
@@ -179,26 +179,13 @@ final class CodingBenchmark implements Runnable {
         printRate("rebuild of fragments", fragments.bytes(), fragments.duration());
     }
 
-    private static long encodedBytes(AshlarCluster cluster) {
-        return capacity(cluster, "coded").path("encoded").path("liveBytes").asLong(0);
-    }
-
     private static int groupsLeft(AshlarCluster cluster) {
         return cluster.get("/v1/pools/coded").path("coding").path("groupsLeft").asInt();
     }
 
-    private static JsonNode capacity(AshlarCluster cluster, String pool) {
-        return cluster.get("/v1/capacity")
-                .path("pools")
-                .valueStream()
-                .filter(each -> each.path("name").asString().equals(pool))
-                .findFirst()
-                .orElseThrow();
-    }
-
     /** The stored blocks, with the stripe maps. */
     private static double space(AshlarCluster cluster, String pool) {
-        JsonNode found = capacity(cluster, pool);
+        JsonNode found = cluster.capacity(pool);
         return found.path("replicas").asDouble() * found.path("replicatedBytes").asLong()
                 + found.path("encoded").path("fragmentBytes").asLong(0);
     }

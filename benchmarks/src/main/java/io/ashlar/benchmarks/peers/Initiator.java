@@ -23,7 +23,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Drives all stores with the same load generators ({@code src/main/c/load.h}), which use a few
  * microseconds of CPU per request; or with fio through qemu-nbd, to validate the iSCSI generator.
  */
-final class Initiator {
+public final class Initiator {
     /** Added to a workload's duration, for the login, the last requests, and fio's startup. */
     private static final Duration LIMIT_BESIDE = Duration.ofSeconds(60);
 
@@ -42,7 +42,7 @@ final class Initiator {
      * @param repeated commands that were retried at the store's request
      * @param cpuSeconds of the initiator itself
      */
-    record Report(
+    public record Report(
             long operations,
             long bytes,
             double seconds,
@@ -78,7 +78,7 @@ final class Initiator {
         }
     }
 
-    Initiator(Workplace place, boolean isFio) {
+    public Initiator(Workplace place, boolean isFio) {
         this.place = place;
         this.isFio = isFio;
     }
@@ -110,7 +110,7 @@ final class Initiator {
     }
 
     /** Overwrites every 4 KiB block once, in random order. */
-    Report age(Lun lun) {
+    public Report age(Lun lun) {
         return own(lun, new Load("age", 4096, 64), FILL_SECONDS_MAX);
     }
 

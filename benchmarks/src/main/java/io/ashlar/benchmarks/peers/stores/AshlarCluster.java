@@ -42,6 +42,11 @@ public final class AshlarCluster {
     public static final List<String> SERVER_HEAP = List.of("--heap", "2g");
 
     private static final int PORT_OFFSET = 12000;
+
+    /** The ports of data, liveness and Raft. */
+    public static final String PEER_PORTS = (7460 + PORT_OFFSET) + "-" + (7462 + PORT_OFFSET);
+
+    private static final int NBD_PORT = 10809 + PORT_OFFSET;
     private static final int ISCSI_PORT = 3260 + PORT_OFFSET;
     private static final int NVME_PORT = 4420 + PORT_OFFSET;
     private static final int API_PORT = 7480 + PORT_OFFSET;
@@ -116,10 +121,7 @@ public final class AshlarCluster {
                 List.of("--volume-size", volumeMebibytes + "MiB"),
                 options,
                 security.isEmpty() ? List.of() : "--secure");
-        this.login =
-                security.isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(Login.read(directory.resolve("login.json")));
+        this.login = security.isEmpty() ? Optional.empty() : Optional.of(Login.read(loginFile()));
         this.client =
                 new ApiClient(
                         login.map(saved -> ClusterTrust.of(Pem.certificate(saved.ca)).context())
@@ -296,7 +298,7 @@ public final class AshlarCluster {
     }
 
     /** Stops the last node, and gives it an empty disk. */
-    private void emptyLastNode() {
+    public void emptyLastNode() {
         JsonNode last = status().path("nodes").path(nodes - 1);
         String device = last.path("devices").path(0).path("id").asString();
         stopLastNode();
@@ -305,8 +307,44 @@ public final class AshlarCluster {
     }
 
     public void awaitHealthy() {
-        int total = groupCount();
-        await("all groups are healthy", () -> groups().path("healthy").asInt() == total);
+        await("all groups are healthy", this::isHealthy);
+    }
+
+    public boolean isHealthy() {
+        JsonNode groups = groups();
+        return groups.path("healthy").asInt() == groups.path("total").asInt();
+    }
+
+    public JsonNode capacity(String pool) {
+        return get("/v1/capacity")
+                .path("pools")
+                .valueStream()
+                .filter(each -> each.path("name").asString().equals(pool))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    public long encodedBytes(String pool) {
+        return capacity(pool).path("encoded").path("liveBytes").asLong(0);
+    }
+
+    /** Of a secure cluster. */
+    public Path loginFile() {
+        return directory.resolve("login.json");
+    }
+
+    /** The URL of a secure cluster's snapshot, for libnbd. */
+    public String nbdUrl(String snapshot) {
+        Path certificates = directory.resolve("pki");
+        try {
+            Files.writeString(
+                    Files.createDirectories(certificates).resolve("ca-cert.pem"),
+                    login.orElseThrow().ca);
+        } catch (IOException e) {
+            throw new BenchmarkException(certificates + " cannot be written: " + e.getMessage());
+        }
+        return "nbds://%s1:%s/%s/%s?tls-certificates=%s"
+                .formatted(network, NBD_PORT, login.orElseThrow().token, snapshot, certificates);
     }
 
     public int groupCount() {
