@@ -11,7 +11,7 @@ import io.ashlar.common.Check;
  * @param deepNanos the interval of deep scrubs, which compare every block
  * @param retryNanos the delay after an incomplete pass
  * @param bytesPerSecond the lowest rate of scheduled scrubs, per device
- * @param bytesPerSecondMax the lowest rate of scrubs that an operator started, per device
+ * @param bytesPerSecondMax the lowest rate of requested scrubs while hosts are waiting, per device
  * @param patienceNanos the timeout for a member's reply, which aborts the pass
  * @param pieceBytes the range that one step locks and compares; a multiple of 4096
  * @param passesMax the limit of concurrent scheduled passes per device, and that of requested ones

@@ -1,5 +1,6 @@
 package io.ashlar.replication.group.jobs;
 
+import io.ashlar.metadata.state.ControlState;
 import org.jspecify.annotations.Nullable;
 
 /** A primary's background job, which runs one {@link Pass} at a time. It lasts for one term. */
@@ -28,6 +29,13 @@ public abstract class Job<P extends Pass<?>> extends TermWork implements Mainten
             if (running != null) {
                 running.start(this::onEnded);
             }
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an unchanged component is the same instance
+    protected final void wakeIfJobsChanged(ControlState former) {
+        if (former.jobs() != group.view().jobs()) {
+            wake();
         }
     }
 

@@ -10,6 +10,7 @@ import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeLayers;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgReply;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class Flattening extends Job<Flattening.Copy> {
     private static final Logger LOG = LoggerFactory.getLogger(Flattening.class);
     private static final long RETRY_NANOS = 10_000_000_000L;
-    private static final int PIECE = 64 * 1024 / Sizes.BLOCK_BYTES;
+    private static final int PIECE = 256 * 1024 / Sizes.BLOCK_BYTES;
 
     private final LayeredReader seen;
 
@@ -56,6 +57,11 @@ public final class Flattening extends Job<Flattening.Copy> {
     public void onTick(long nowNanos) {
         retryNanos.values().removeIf(due -> nowNanos - due >= 0);
         wake();
+    }
+
+    @Override
+    public void onView(ControlState former) {
+        wakeIfJobsChanged(former);
     }
 
     @Override

@@ -63,11 +63,8 @@ public final class IncomingVolume extends Job<IncomingVolume.LayerPass<?>> {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // an unchanged component is the same instance
     public void onView(ControlState former) {
-        if (former.jobs() != group.view().jobs()) {
-            wake();
-        }
+        wakeIfJobsChanged(former);
     }
 
     @Override

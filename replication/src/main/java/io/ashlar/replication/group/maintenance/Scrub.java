@@ -9,6 +9,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.data.Crc32c;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.ScrubSettings;
@@ -19,6 +20,7 @@ import io.ashlar.replication.group.jobs.Pass;
 import io.ashlar.replication.group.jobs.Source;
 import io.ashlar.replication.group.jobs.TermWork;
 import io.ashlar.replication.group.shared.ScrubBudget;
+import io.ashlar.replication.group.shared.Turn;
 import io.ashlar.replication.wire.ScrubMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -63,6 +65,11 @@ public final class Scrub extends Job<Scrub.Comparison> {
     private final ScrubRecord record;
     private final StripeCheck.Checker stripes;
 
+    /** For a job's pass. */
+    private final Turn turn = new Turn(group.shard());
+
+    private boolean awaitsTurn;
+
     public Scrub(TermWork term, ScrubRecord record, StripeCheck.Checker stripes) {
         super(term);
         this.stripes = stripes;
@@ -98,6 +105,11 @@ public final class Scrub extends Job<Scrub.Comparison> {
         }
     }
 
+    @Override
+    public void onView(ControlState former) {
+        wakeIfJobsChanged(former);
+    }
+
     /** A scheduled pass may wait for its turn for days, so the checks of idle groups start it. */
     @Override
     public boolean isIdle(long nowNanos) {
@@ -130,7 +142,7 @@ public final class Scrub extends Job<Scrub.Comparison> {
         ScrubBudget budget = environment.disks().apply(replica.device().id()).scrubs();
         boolean mayBegin =
                 order.isForJob()
-                        ? budget.beginRequested()
+                        ? hasTurn(budget)
                         : budget.beginScheduled(group.id(), record.dueNanos(order), now);
         if (!mayBegin) {
             return null;
@@ -138,6 +150,29 @@ public final class Scrub extends Job<Scrub.Comparison> {
         record.begin(order);
         LOG.debug("{}: scrub begins, {}", group.id(), order);
         return new Comparison(order, budget);
+    }
+
+    private boolean hasTurn(ScrubBudget budget) {
+        if (!turn.isHeld() && !awaitsTurn) {
+            awaitsTurn = true;
+            budget.awaitRequested(
+                    turn,
+                    () -> {
+                        awaitsTurn = false;
+                        wake();
+                        if (!(running() instanceof Comparison running
+                                && running.order.isForJob())) {
+                            turn.release();
+                        }
+                    });
+        }
+        return turn.isHeld();
+    }
+
+    @Override
+    public void close() {
+        super.close();
+        turn.close();
     }
 
     /** One pass. If its job is paused or cancelled, it still completes the current piece. */
@@ -189,7 +224,11 @@ public final class Scrub extends Job<Scrub.Comparison> {
 
         @Override
         protected void onEnd() {
-            budget.end(order.isForJob());
+            if (order.isForJob()) {
+                turn.release();
+            } else {
+                budget.endScheduled();
+            }
             queries.cancel();
             release();
         }

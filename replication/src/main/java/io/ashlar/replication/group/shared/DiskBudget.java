@@ -35,7 +35,7 @@ public final class DiskBudget {
     public DiskBudget(Clock clock, CopyBudget copies, ScrubSettings scrub) {
         this.clock = clock;
         this.copies = copies;
-        this.scrubs = new ScrubBudget(scrub);
+        this.scrubs = new ScrubBudget(scrub, copies::yields);
         this.periodicUntilNanos = clock.nanos();
         this.countedUntilNanos = periodicUntilNanos - COUNT_BURST_NANOS * COUNT_PARTS;
     }

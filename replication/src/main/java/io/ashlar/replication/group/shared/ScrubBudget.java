@@ -2,6 +2,7 @@ package io.ashlar.replication.group.shared;
 
 import io.ashlar.common.PgId;
 import io.ashlar.replication.ScrubSettings;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A device's passes share a rate that covers all its data within the deep interval, even if this
  * node is the primary of all its groups. To yield to host I/O, a pass also pauses after each step
  * for a multiple of the step's duration. As a pass gets late, the rate rises and that pause
- * vanishes.
+ * vanishes. A requested pass is paced only while hosts are waiting.
  */
 public final class ScrubBudget {
     /** A scheduled pass that is on time pauses for this multiple of each step's duration. */
@@ -35,25 +36,27 @@ public final class ScrubBudget {
     private record Next(PgId pg, long dueNanos, long askedNanos) {}
 
     private final ScrubSettings settings;
+    private final BooleanSupplier areHostsWaiting;
+    private final Turns<ScrubBudget> requested;
     private int scheduled;
-    private int requested;
+
     private @Nullable Next next;
     private long freeNanos = Long.MIN_VALUE;
 
-    ScrubBudget(ScrubSettings settings) {
+    ScrubBudget(ScrubSettings settings, BooleanSupplier areHostsWaiting) {
         this.settings = settings;
+        this.areHostsWaiting = areHostsWaiting;
+        this.requested = new Turns<>(settings.passesMax());
     }
 
-    /** Tries to start a job's pass; on success, {@link #end} must follow. */
-    public synchronized boolean beginRequested() {
-        boolean may = requested < settings.passesMax();
-        requested += may ? 1 : 0;
-        return may;
+    /** Runs the task when a job's pass may start. The turn must be released after the pass. */
+    public void awaitRequested(Turn turn, Runnable task) {
+        turn.take(requested, this, task);
     }
 
     /**
-     * Tries to start a scheduled pass; on success, {@link #end} must follow. Groups start in the
-     * order in which they became due.
+     * Tries to start a scheduled pass; on success, {@link #endScheduled} must follow. Groups start
+     * in the order in which they became due.
      */
     public synchronized boolean beginScheduled(PgId pg, long dueNanos, long nowNanos) {
         Next ahead = next;
@@ -69,13 +72,15 @@ public final class ScrubBudget {
         return may;
     }
 
-    public synchronized void end(boolean isRequested) {
-        requested -= isRequested ? 1 : 0;
-        scheduled -= isRequested ? 0 : 1;
+    public synchronized void endScheduled() {
+        scheduled--;
     }
 
     /** Accounts for a completed step, and returns the delay before the pass's next one. */
     public synchronized long delayNanos(long nowNanos, Step step) {
+        if (step.isRequested && !areHostsWaiting.getAsBoolean()) {
+            return 0;
+        }
         double urgency = Math.clamp(step.lateNanos / (LATE_PART * settings.deepNanos()), 0, 1);
         double regular = HEADROOM * step.deviceBytes * SECOND / settings.deepNanos();
         double rate =

@@ -7,7 +7,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** Runs its tasks when the test asks for it. */
-final class QueuedShard implements Shard {
+public final class QueuedShard implements Shard {
     private final LinkedBlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
 
     @Override
@@ -25,7 +25,7 @@ final class QueuedShard implements Shard {
         throw new AssertionError("a replica waits for nothing but its device");
     }
 
-    void runOne() throws InterruptedException {
+    public void runOne() throws InterruptedException {
         Runnable task = tasks.poll(30, TimeUnit.SECONDS);
         assertThat(task).as("an answer of the device").isNotNull();
         task.run();

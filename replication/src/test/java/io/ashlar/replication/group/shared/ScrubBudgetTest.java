@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.PgId;
 import io.ashlar.replication.ScrubSettings;
+import io.ashlar.replication.group.replica.QueuedShard;
 import io.ashlar.replication.group.shared.ScrubBudget.Step;
 import org.junit.jupiter.api.Test;
 
@@ -14,8 +15,11 @@ class ScrubBudgetTest {
     private static final int MIB = 1 << 20;
     private static final long TIB = 1L << 40;
 
-    private final ScrubBudget lane = new ScrubBudget(ScrubSettings.DEFAULT);
-    private final ScrubBudget other = new ScrubBudget(ScrubSettings.DEFAULT);
+    private boolean areHostsWaiting = true;
+    private final ScrubBudget lane = new ScrubBudget(ScrubSettings.DEFAULT, () -> areHostsWaiting);
+    private final ScrubBudget other = new ScrubBudget(ScrubSettings.DEFAULT, () -> true);
+
+    private final QueuedShard shard = new QueuedShard();
 
     private static PgId pg(int index) {
         return new PgId(1, index);
@@ -26,13 +30,16 @@ class ScrubBudgetTest {
     }
 
     @Test
-    void onlySoManyPassesRunOnADeviceAtATime() {
+    void onlySoManyPassesRunOnADeviceAtATime() throws InterruptedException {
         assertThat(lane.beginScheduled(pg(1), 0, 0)).isTrue();
         assertThat(lane.beginScheduled(pg(2), 0, 0)).isTrue();
         assertThat(lane.beginScheduled(pg(3), 0, 0)).isFalse();
         assertThat(other.beginScheduled(pg(4), 0, 0)).isTrue();
-        assertThat(lane.beginRequested()).as("a job does not wait for them").isTrue();
-        lane.end(false);
+        Turn turn = new Turn(shard);
+        lane.awaitRequested(turn, () -> {});
+        shard.runOne();
+        assertThat(turn.isHeld()).as("a job does not wait for them").isTrue();
+        lane.endScheduled();
         assertThat(lane.beginScheduled(pg(3), 0, 0)).isTrue();
     }
 
@@ -42,7 +49,7 @@ class ScrubBudgetTest {
         lane.beginScheduled(pg(2), 0, 0);
         lane.beginScheduled(pg(3), -1, 0);
         lane.beginScheduled(pg(4), -DAY, 0);
-        lane.end(false);
+        lane.endScheduled();
         assertThat(lane.beginScheduled(pg(3), -1, 0)).isFalse();
         assertThat(lane.beginScheduled(pg(3), -1, DAY)).as("the other is gone").isTrue();
     }
@@ -58,6 +65,13 @@ class ScrubBudgetTest {
     @Test
     void aRequestedPassIsFaster() {
         assertThat(lane.delayNanos(0, step(8 * MIB, 0, true))).isEqualTo(125 * MILLI);
+    }
+
+    @Test
+    void aRequestedPassIsNotPacedUnlessHostsAreWaiting() {
+        areHostsWaiting = false;
+        assertThat(lane.delayNanos(0, step(8 * MIB, MILLI, true))).isZero();
+        assertThat(lane.delayNanos(0, step(MIB, 0, false))).isEqualTo(125 * MILLI);
     }
 
     @Test
