@@ -1,10 +1,9 @@
 package io.ashlar.chunkstore.journal;
 
+import io.ashlar.common.files.DirectIo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -43,7 +42,7 @@ public final class DiskFile implements PageFile {
         channel = FileChannel.open(path, options);
         try {
             space = new FileSpace(path);
-            direct = openDirect(path, StandardOpenOption.WRITE);
+            direct = DirectIo.open(path, StandardOpenOption.WRITE);
         } catch (IOException | RuntimeException | Error e) {
             channel.close();
             throw e;
@@ -67,22 +66,6 @@ public final class DiskFile implements PageFile {
 
     public static DiskFile open(Path path) throws IOException {
         return new DiskFile(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
-    }
-
-    private static @Nullable FileChannel openDirect(Path path, OpenOption how) throws IOException {
-        if (PAGE_BYTES % Files.getFileStore(path).getBlockSize() != 0) {
-            return null;
-        }
-        try {
-            // By reflection, since referencing this JDK-specific class causes a compiler warning.
-            Object option =
-                    Class.forName("com.sun.nio.file.ExtendedOpenOption")
-                            .getField("DIRECT")
-                            .get(null);
-            return FileChannel.open(path, how, (OpenOption) option);
-        } catch (IOException | UnsupportedOperationException | ReflectiveOperationException e) {
-            return null;
-        }
     }
 
     @Override
@@ -188,7 +171,7 @@ public final class DiskFile implements PageFile {
      * @param into page-aligned
      */
     public boolean readFromDisk(long page, ByteBuffer into) throws IOException {
-        try (FileChannel directChannel = openDirect(path, StandardOpenOption.READ)) {
+        try (FileChannel directChannel = DirectIo.open(path, StandardOpenOption.READ)) {
             return directChannel != null && directChannel.read(into, page * PAGE_BYTES) > 0;
         } catch (IOException e) {
             if (String.valueOf(e.getMessage()).contains("Invalid argument")) {

@@ -123,12 +123,11 @@ public final class Payload {
     }
 
     public boolean isZero() {
-        for (int i = offset; i < offset + length; i++) {
-            if (array[i] != 0) {
-                return false;
-            }
-        }
-        return true;
+        // Each byte equals the one before it; unlike a loop, this comparison is vectorized.
+        int last = offset + length - 1;
+        return length == 0
+                || (array[offset] == 0
+                        && Arrays.equals(array, offset, last, array, offset + 1, last + 1));
     }
 
     @Override

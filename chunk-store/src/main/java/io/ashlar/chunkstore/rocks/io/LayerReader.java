@@ -99,6 +99,13 @@ public record LayerReader(
         }
 
         private void merge(List<BlockRange> parts, ReadResult[] results) {
+            if (results.length == 1
+                    && results[0] instanceof ReadResult.Ok(Blocks all)
+                    && all.count() == range.count()
+                    && !all.hasAbsent()) {
+                done.accept(results[0]);
+                return;
+            }
             byte[] data = new byte[range.count() * Sizes.BLOCK_BYTES];
             int[] checksums = new int[range.count()];
             Arrays.fill(checksums, Crc32c.OF_ZERO_BLOCK);
