@@ -35,11 +35,19 @@ start_training() {
     return $status
 }
 
-# retrain_cli FILE: replaces the command's cache by one with the classes for TLS, a node's configuration and the answers,
-# if that succeeds. For between start_training and end_training.
+# retrain_cli FILE: replaces the command's cache by one with the classes for TLS, a node's configuration, the answers and
+# transfers, if that succeeds. For between start_training and end_training.
 retrain_cli() {
-    local new=$TRAINING_DATA/cli.aot
-    ASHLAR_CACHE_OPTION=-XX:AOTCacheOutput=$new training_cli status --local="$TRAINING_DATA/node1/node.yaml" -o json \
+    local new=$TRAINING_DATA/cli.aot image=$TRAINING_DATA/image backups=$TRAINING_DATA/backups
+    local key=--key-file=$TRAINING_DATA/backups.key
+    head -c 16M /dev/urandom > "$image"
+    mkdir "$backups"
+    ASHLAR_LOGIN=$TRAINING_DATA/login.json ASHLAR_CACHE_OPTION=-XX:AOTCacheOutput=$new training_cli \
+        status --local="$TRAINING_DATA/node1/node.yaml" -o json \; \
+        volume import "$image" image \; volume export image "$image.copy" \; volume list \; \
+        backup repository add backups "$backups" "$key" --yes \; \
+        backup policy set image image --repository backups --wait \; \
+        backup extract "$backups" image "$image.extracted" "$key" \
         && mv "$new" "$1"
 }
 

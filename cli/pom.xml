@@ -17,6 +17,11 @@
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-backup</artifactId></dependency>
     <!-- What 'ashlar dev' starts, as processes of their own. -->
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-node</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
+    <dependency>
+      <groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId>
+      <exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-codec-compression</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId></dependency>
     <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId></dependency>

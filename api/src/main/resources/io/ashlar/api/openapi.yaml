@@ -27,7 +27,7 @@ info:
     of this document increases; ignore unknown fields. Changes with unknown fields or query
     parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
     body.
-  version: 1.16.0
+  version: 1.17.0
   x-ashlar-release: 0.7.0
   license:
     name: Apache License 2.0
@@ -4571,6 +4571,7 @@ components:
         isReady: {type: boolean, description: Whether the import accepts data; until then the volume is being compared with the base}
         position: {type: integer, format: int64, description: 'Offset in bytes up to which everything is written, or compared'}
         notes: {type: [array, 'null'], items: {type: string}, description: 'Only when an import creates its volume: what it lacks of a former volume of that name'}
+        ownerApi: {type: [string, 'null'], description: "The API address of the volume's owner. Other nodes forward the data to it"}
     FinishImport:
       type: object
       additionalProperties: false

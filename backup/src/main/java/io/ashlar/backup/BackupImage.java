@@ -75,18 +75,22 @@ public final class BackupImage implements Image {
                             .get(series.name(Series.PACKS, first.pack()), first.offset(), bytes);
             ObjectCipher cipher = series.cipher(first.pack());
             for (Location location : adjacent) {
-                byte[] plain =
-                        cipher.open(records, location.offset() - first.offset(), location.offset())
-                                .expand(Content.Kind.SLICE, slice);
-                long start = slice++ * SLICE_BYTES;
+                Content content =
+                        cipher.open(records, location.offset() - first.offset(), location.offset());
+                long start = slice * SLICE_BYTES;
                 long from = Math.max(start, offset);
-                long to = Math.min(start + SLICE_BYTES, offset + length);
-                System.arraycopy(
-                        plain,
-                        (int) (from - start),
-                        data,
-                        (int) (from - offset),
-                        (int) (to - from));
+                int count = (int) (Math.min(start + SLICE_BYTES, offset + length) - from);
+                if (count == SLICE_BYTES) {
+                    content.expand(Content.Kind.SLICE, slice, data, (int) (from - offset), count);
+                } else {
+                    System.arraycopy(
+                            content.expand(Content.Kind.SLICE, slice),
+                            (int) (from - start),
+                            data,
+                            (int) (from - offset),
+                            count);
+                }
+                slice++;
             }
         }
         return data;

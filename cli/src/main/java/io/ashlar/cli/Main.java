@@ -39,6 +39,7 @@ import io.ashlar.cli.text.StatusText;
 import io.ashlar.common.version.SoftwareVersion;
 import io.ashlar.security.CredentialException;
 import java.io.PrintWriter;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -119,7 +120,19 @@ public final class Main implements Runnable {
     public static void main(String[] arguments) {
         Locale.setDefault(Locale.ROOT); // programs parse the output too
         LogManager.getLogManager().reset(); // keeps library logging off standard output
-        int code = commandLine(arguments).execute(arguments);
+        // An ahead-of-time cache is trained in one process, so bin/training.sh names several
+        // commands.
+        boolean isTraining = System.getenv("ASHLAR_CACHE_OPTION") != null;
+        int code = 0;
+        for (int from = 0, end; code == 0 && from <= arguments.length; from = end + 1) {
+            int length =
+                    isTraining
+                            ? Arrays.asList(arguments).subList(from, arguments.length).indexOf(";")
+                            : -1;
+            end = length < 0 ? arguments.length : from + length;
+            String[] words = Arrays.copyOfRange(arguments, from, end);
+            code = commandLine(words).execute(words);
+        }
         System.out.flush();
         System.exit(code);
     }

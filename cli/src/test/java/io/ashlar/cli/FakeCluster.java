@@ -60,6 +60,8 @@ public final class FakeCluster implements AutoCloseable {
     /** What an import has written. */
     public byte[] imported = new byte[0];
 
+    public Runnable onImportBegun = () -> {};
+
     /** What each import has written, by volume. */
     public final Map<String, byte[]> importedByVolume = new HashMap<>();
 
@@ -226,6 +228,7 @@ public final class FakeCluster implements AutoCloseable {
             JsonNode request = MAPPER.readTree(body);
             if (importedBytes == 0) {
                 imported = new byte[request.path("bytes").asInt()];
+                onImportBegun.run();
             }
             answer(
                     exchange,

@@ -3,9 +3,12 @@ package io.ashlar.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -335,5 +338,36 @@ class ImagesIT {
                             .formatted(api, size));
             assertThat(cluster.changes.getLast()).as("it is given up").startsWith("DELETE");
         }
+    }
+
+    /** Protects imports from a full datastore. */
+    @Test
+    void anImageIsImportedWithoutATemporaryCopy() throws Exception {
+        shell("qemu-img convert -f raw -O qcow2 disk a.qcow2");
+        shell(
+                "ulimit -f 1024; ashlar volume import a.qcow2 v --api http://127.0.0.1:"
+                        + cluster.port());
+        assertImported();
+    }
+
+    /** Protects from zeros in place of data: QEMU reads on beyond the end of a file. */
+    @Test
+    void anImageThatIsCutDuringItsImportIsRefused() throws Exception {
+        shell("qemu-img convert -f raw -O qcow2 disk a.qcow2");
+        try (var image = FileChannel.open(files.resolve("a.qcow2"), StandardOpenOption.WRITE)) {
+            cluster.onImportBegun =
+                    () -> {
+                        try {
+                            image.truncate(2L * MIB);
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    };
+            assertThat(importFile("a.qcow2")).isEqualTo(1);
+        }
+        assertThat(cluster.err.toString()).contains("truncated");
+        assertThat(cluster.changes)
+                .noneMatch(change -> change.contains("/finish"))
+                .anyMatch(change -> change.startsWith("DELETE"));
     }
 }

@@ -79,7 +79,7 @@ public final class ApiServer implements AutoCloseable {
             int connectionsMax,
             Duration transferTimeout,
             Path manualArchive) {
-        this.transfers = new Transfers(transferTimeout);
+        this.transfers = new Transfers(transferTimeout, clock);
         this.manual = new ManualFiles(manualArchive);
         this.api = api;
         this.clock = clock;

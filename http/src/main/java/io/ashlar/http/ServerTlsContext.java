@@ -1,6 +1,7 @@
 package io.ashlar.http;
 
 import io.ashlar.security.ClusterTrust;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -15,6 +16,7 @@ import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A context whose server sockets speak only TLS 1.3 and ask for a client certificate. Helidon 4.5
@@ -71,6 +73,8 @@ final class ServerTlsContext extends SSLContext {
 
     /** Only wraps connections that a server has accepted. */
     private static final class AcceptedSockets extends SSLSocketFactory {
+        private static final int READ_BYTES = 128 << 10;
+
         private final SSLSocketFactory plain;
 
         AcceptedSockets(SSLSocketFactory plain) {
@@ -78,13 +82,31 @@ final class ServerTlsContext extends SSLContext {
         }
 
         @Override
-        public Socket createSocket(Socket accepted, InputStream consumed, boolean autoClose)
+        public Socket createSocket(
+                Socket accepted, @Nullable InputStream consumed, boolean autoClose)
                 throws IOException {
             // Helidon 4.5 passes false and then closes only the TLS socket, which leaks the other.
-            SSLSocket socket = (SSLSocket) plain.createSocket(accepted, consumed, true);
+            SSLSocket socket =
+                    (SSLSocket)
+                            plain.createSocket(
+                                    accepted,
+                                    consumed == null ? buffered(accepted) : consumed,
+                                    true);
             socket.setEnabledProtocols(new String[] {ClusterTrust.PROTOCOL});
             socket.setWantClientAuth(true);
             return socket;
+        }
+
+        /**
+         * The TLS socket reads this stream first. It would make two system calls for each record.
+         */
+        private static InputStream buffered(Socket accepted) throws IOException {
+            return new BufferedInputStream(accepted.getInputStream(), READ_BYTES) {
+                @Override
+                public void close() {
+                    // Called at its end, when a response may still be due.
+                }
+            };
         }
 
         @Override

@@ -1,14 +1,16 @@
 package io.ashlar.http;
 
+import io.ashlar.common.time.Clock;
 import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -30,11 +32,13 @@ final class Transfers implements AutoCloseable {
     }
 
     private final Duration timeout;
+    private final Clock clock;
     private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(
                     1, Thread.ofPlatform().name("api-timeouts").daemon().factory());
 
-    Transfers(Duration timeout) {
+    Transfers(Duration timeout, Clock clock) {
+        this.clock = clock;
         this.timeout = timeout;
         timer.setRemoveOnCancelPolicy(true);
     }
@@ -48,19 +52,29 @@ final class Transfers implements AutoCloseable {
         if (!request.content().hasEntity()) {
             return new byte[0];
         }
-        long length = request.headers().contentLength().orElse(0);
-        var kept = new ByteArrayOutputStream(Math.clamp(length, 0, keptBytesMax));
+        byte[] kept =
+                new byte
+                        [Math.clamp(
+                                request.headers().contentLength().orElse(keptBytesMax),
+                                0,
+                                keptBytesMax)];
+        ByteBuffer filled = ByteBuffer.wrap(kept);
         run(deadline -> {
             InputStream in = request.content().inputStream();
-            byte[] slice = new byte[SLICE_BYTES];
             int count;
             do {
-                count = in.readNBytes(slice, 0, slice.length);
-                kept.write(slice, 0, Math.min(count, keptBytesMax - kept.size()));
+                count =
+                        in.readNBytes(
+                                kept, filled.position(), Math.min(SLICE_BYTES, filled.remaining()));
+                filled.position(filled.position() + count);
                 deadline.restart();
-            } while (count == slice.length);
+            } while (count == SLICE_BYTES);
+            while (in.read() >= 0) { // what is not kept
+                in.readNBytes(SLICE_BYTES);
+                deadline.restart();
+            }
         });
-        return kept.toByteArray();
+        return filled.hasRemaining() ? Arrays.copyOf(kept, filled.position()) : kept;
     }
 
     /** Sends the response, with a body unless that is empty. */
@@ -121,16 +135,28 @@ final class Transfers implements AutoCloseable {
         private final Thread thread = Thread.currentThread();
         private @Nullable Future<?> alarm;
         private boolean hasExpired;
+        private long dueNanos;
 
         synchronized void restart() {
-            cancel();
-            alarm = timer.schedule(this::expire, timeout.toNanos(), TimeUnit.NANOSECONDS);
+            dueNanos = clock.nanos() + timeout.toNanos();
+            if (alarm == null) {
+                check();
+            }
         }
 
-        private synchronized void expire() {
-            if (alarm != null) {
+        private void check() {
+            long left = dueNanos - clock.nanos();
+            if (left > 0) {
+                alarm = timer.schedule(this::onAlarm, left, TimeUnit.NANOSECONDS);
+            } else {
                 hasExpired = true;
                 thread.interrupt();
+            }
+        }
+
+        private synchronized void onAlarm() {
+            if (alarm != null) {
+                check();
             }
         }
 

@@ -63,28 +63,37 @@ public record Content(byte[] encoded) {
      * @throws StorageException if this is not the expected record
      */
     public byte[] expand(Kind kind, long index) {
+        byte[] data = new byte[length(kind, index)];
+        expand(kind, index, data, 0, data.length);
+        return data;
+    }
+
+    /** Like {@link #expand(Kind, long)}, into an array; the data must have this length. */
+    public void expand(Kind kind, long index, byte[] data, int offset, int length) {
+        try {
+            if (length(kind, index) == length
+                    && Zstd.decompressByteArray(
+                                    data,
+                                    offset,
+                                    length,
+                                    encoded,
+                                    HEADER_BYTES,
+                                    encoded.length - HEADER_BYTES)
+                            == length) {
+                return;
+            }
+        } catch (ZstdException _) { // Reported below.
+        }
+        throw StorageException.damaged(kind + " " + index, "it cannot be decompressed");
+    }
+
+    private int length(Kind kind, long index) {
         ByteBuffer header = ByteBuffer.wrap(encoded);
         if (encoded.length < HEADER_BYTES
                 || header.get() != kind.ordinal()
                 || header.getLong() != index) {
             throw StorageException.damaged(kind + " " + index, "another record is in its place");
         }
-        byte[] data = new byte[header.getInt()];
-        try {
-            long bytes =
-                    Zstd.decompressByteArray(
-                            data,
-                            0,
-                            data.length,
-                            encoded,
-                            HEADER_BYTES,
-                            encoded.length - HEADER_BYTES);
-            if (bytes == data.length) {
-                return data;
-            }
-        } catch (ZstdException _) {
-            // Reported below.
-        }
-        throw StorageException.damaged(kind + " " + index, "it cannot be decompressed");
+        return header.getInt();
     }
 }

@@ -2,22 +2,30 @@ package io.ashlar.backup.nbd;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.UnixDomainSocketAddress;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
  * One connection of the NBD protocol: fixed newstyle negotiation, and one request at a time. Uses
  * structured replies and {@code base:allocation} if the server has them. Not thread-safe.
  */
-final class NbdConnection implements AutoCloseable {
+public final class NbdConnection implements AutoCloseable {
     private static final long NBD_MAGIC = 0x4e42444d41474943L;
     private static final long OPTION_MAGIC = 0x49484156454f5054L;
     private static final long OPTION_REPLY_MAGIC = 0x3e889045565a9L;
@@ -45,6 +53,9 @@ final class NbdConnection implements AutoCloseable {
     private static final int REPLY_TYPE_ERROR_BIT = 1 << 15;
     private static final int STATE_ZERO = 2;
 
+    /** The type of a {@link Chunk} that is a whole simple reply. */
+    private static final int SIMPLE_REPLY = -1;
+
     /** Requests that are aligned to this satisfy any server's minimum block size. */
     static final int ALIGNMENT = 64 << 10;
 
@@ -59,9 +70,18 @@ final class NbdConnection implements AutoCloseable {
         }
     }
 
+    /** The server works, but cannot read a part of its image. */
+    public static final class ReadException extends IOException {
+        ReadException(long offset) {
+            super("the server reports an I/O error at byte " + offset);
+        }
+    }
+
     private record Reply(int type, ByteBuffer payload) {}
 
-    private final Socket socket = new Socket();
+    private record Chunk(int type, boolean isLast) {}
+
+    private final Closeable socket;
     private final DataInputStream in;
     private final DataOutputStream out;
     private long bytes = -1;
@@ -69,18 +89,50 @@ final class NbdConnection implements AutoCloseable {
     private boolean hasAllocationMap;
     private long cookie;
 
-    NbdConnection(NbdAddress address) throws IOException {
+    private NbdConnection(Closeable socket, InputStream input, OutputStream output, String export)
+            throws IOException {
+        this.socket = socket;
+        this.in = new DataInputStream(new BufferedInputStream(input));
+        this.out = new DataOutputStream(new BufferedOutputStream(output));
+        try {
+            negotiate(export.getBytes(StandardCharsets.UTF_8));
+        } catch (BufferUnderflowException e) {
+            throw new IOException("malformed NBD handshake", e);
+        }
+    }
+
+    static NbdConnection open(NbdAddress address) throws IOException {
+        Socket socket = new Socket();
         try {
             socket.connect(new InetSocketAddress(address.host(), address.port()), HANDSHAKE_MILLIS);
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(HANDSHAKE_MILLIS);
-            in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-            out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
-            negotiate(address.export().getBytes(StandardCharsets.UTF_8));
+            var connection =
+                    new NbdConnection(
+                            socket,
+                            socket.getInputStream(),
+                            socket.getOutputStream(),
+                            address.export());
             socket.setSoTimeout(REQUEST_MILLIS);
-        } catch (IOException | BufferUnderflowException e) {
+            return connection;
+        } catch (IOException e) {
             socket.close();
-            throw e instanceof IOException io ? io : new IOException("malformed NBD handshake", e);
+            throw e;
+        }
+    }
+
+    /** Connects to the default export on a Unix socket, without timeouts. */
+    public static NbdConnection open(Path path) throws IOException {
+        SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(path));
+        try {
+            return new NbdConnection(
+                    channel,
+                    Channels.newInputStream(channel),
+                    Channels.newOutputStream(channel),
+                    "");
+        } catch (IOException e) {
+            channel.close();
+            throw e;
         }
     }
 
@@ -147,7 +199,7 @@ final class NbdConnection implements AutoCloseable {
         return ByteBuffer.wrap(payload);
     }
 
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
@@ -157,68 +209,82 @@ final class NbdConnection implements AutoCloseable {
 
     byte[] read(long offset, int length) throws IOException {
         byte[] data = new byte[length];
-        long covered = 0;
-        for (Reply reply : request(CMD_READ, 0, offset, length)) {
-            ByteBuffer payload = reply.payload();
-            if (reply.type() == REPLY_TYPE_OFFSET_DATA || reply.type() == REPLY_TYPE_OFFSET_HOLE) {
-                long at = payload.getLong() - offset;
-                int count =
-                        reply.type() == REPLY_TYPE_OFFSET_DATA
-                                ? payload.remaining()
-                                : payload.getInt();
-                if (at < 0 || count < 0 || at > length - count) {
-                    throw new IOException("an NBD reply is outside its request");
-                }
-                payload.get(data, (int) at, payload.remaining());
-                covered += count;
-            }
-        }
-        if (covered != length) {
-            throw new IOException("an NBD reply is incomplete");
-        }
+        read(offset, ByteBuffer.wrap(data));
         return data;
     }
 
-    /** How many bytes from an offset on are known to be zeros, up to {@code length}. */
-    long zeros(long offset, int length) throws IOException {
-        if (hasAllocationMap) {
-            for (Reply reply : request(CMD_BLOCK_STATUS, CMD_FLAG_REQ_ONE, offset, length)) {
-                if (reply.type() == REPLY_TYPE_BLOCK_STATUS
-                        && (reply.payload().getInt(8) & STATE_ZERO) != 0) {
-                    return Math.min(length, Integer.toUnsignedLong(reply.payload().getInt(4)));
-                }
+    /** Fills a heap buffer up to its capacity. */
+    public void read(long offset, ByteBuffer target) throws IOException {
+        int length = target.capacity();
+        send(CMD_READ, 0, offset, length);
+        long covered = 0;
+        Chunk chunk;
+        do {
+            chunk = nextChunk(offset);
+            if (chunk.type() == SIMPLE_REPLY) {
+                in.readFully(target.array(), target.arrayOffset(), length);
+                return;
             }
+            if (chunk.type() != REPLY_TYPE_OFFSET_DATA && chunk.type() != REPLY_TYPE_OFFSET_HOLE) {
+                payload();
+                continue;
+            }
+            boolean isData = chunk.type() == REPLY_TYPE_OFFSET_DATA;
+            int rest = in.readInt() - Long.BYTES;
+            long at = in.readLong() - offset;
+            int count = isData ? rest : rest == Integer.BYTES ? in.readInt() : -1;
+            if (at < 0 || count < 0 || at > length - count) {
+                throw new IOException("an NBD reply is outside its request");
+            }
+            int start = target.arrayOffset() + (int) at;
+            if (isData) {
+                in.readFully(target.array(), start, count);
+            } else {
+                Arrays.fill(target.array(), start, start + count, (byte) 0);
+            }
+            covered += count;
+        } while (!chunk.isLast());
+        if (covered != length) {
+            throw new IOException("an NBD reply is incomplete");
         }
-        return 0;
     }
 
-    private List<Reply> request(int command, int flags, long offset, int length)
-            throws IOException {
-        send(command, flags, offset, length);
-        List<Reply> replies = new ArrayList<>();
-        while (true) {
-            int magic = in.readInt();
-            int status = in.readInt();
-            if ((magic != SIMPLE_REPLY_MAGIC && magic != STRUCTURED_REPLY_MAGIC)
-                    || in.readLong() != cookie) {
+    /** How many bytes from an offset on are known to be zeros, up to {@code length}. */
+    public long zeros(long offset, int length) throws IOException {
+        if (!hasAllocationMap) {
+            return 0;
+        }
+        send(CMD_BLOCK_STATUS, CMD_FLAG_REQ_ONE, offset, length);
+        long zeros = 0;
+        Chunk chunk;
+        do {
+            chunk = nextChunk(offset);
+            if (chunk.type() == SIMPLE_REPLY) {
                 throw new IOException("unexpected NBD reply");
             }
-            boolean isSimple = magic == SIMPLE_REPLY_MAGIC;
-            if (isSimple
-                    ? status != 0 || command != CMD_READ
-                    : (status & REPLY_TYPE_ERROR_BIT) != 0) {
-                throw new IOException("the server reports an I/O error at byte " + offset);
+            ByteBuffer payload = payload();
+            if (chunk.type() == REPLY_TYPE_BLOCK_STATUS && (payload.getInt(8) & STATE_ZERO) != 0) {
+                zeros = Math.min(length, Integer.toUnsignedLong(payload.getInt(4)));
             }
-            if (isSimple) {
-                ByteBuffer payload = ByteBuffer.allocate(Long.BYTES + length).putLong(0, offset);
-                in.readFully(payload.array(), Long.BYTES, length);
-                return List.of(new Reply(REPLY_TYPE_OFFSET_DATA, payload));
-            }
-            replies.add(new Reply(status & 0xffff, payload()));
-            if (((status >>> Short.SIZE) & REPLY_FLAG_DONE) != 0) {
-                return replies;
-            }
+        } while (!chunk.isLast());
+        return zeros;
+    }
+
+    /** Reads a reply's header, except for the length of a structured one. */
+    private Chunk nextChunk(long offset) throws IOException {
+        int magic = in.readInt();
+        int status = in.readInt();
+        if ((magic != SIMPLE_REPLY_MAGIC && magic != STRUCTURED_REPLY_MAGIC)
+                || in.readLong() != cookie) {
+            throw new IOException("unexpected NBD reply");
         }
+        boolean isSimple = magic == SIMPLE_REPLY_MAGIC;
+        if (isSimple ? status != 0 : (status & REPLY_TYPE_ERROR_BIT) != 0) {
+            throw new ReadException(offset);
+        }
+        return isSimple
+                ? new Chunk(SIMPLE_REPLY, true)
+                : new Chunk(status & 0xffff, ((status >>> Short.SIZE) & REPLY_FLAG_DONE) != 0);
     }
 
     private void send(int command, int flags, long offset, int length) throws IOException {

@@ -28,14 +28,14 @@ public record NbdSource(String url, long bytes) {
     /** Checks that an export is read-only, accepts several clients and can be recognized. */
     public static NbdSource probe(String url) {
         NbdAddress address = NbdAddress.parse(url);
-        try (NbdConnection first = new NbdConnection(address)) {
+        try (NbdConnection first = NbdConnection.open(address)) {
             if (!first.isReadOnly()) {
                 throw StorageException.invalid(
                         address + " is writable, so it could change during the import",
                         "serve it with --read-only");
             }
             try {
-                new NbdConnection(address).close();
+                NbdConnection.open(address).close();
             } catch (IOException _) {
                 throw StorageException.invalid(
                         address + " accepts only one connection",
@@ -60,7 +60,7 @@ public record NbdSource(String url, long bytes) {
     private static boolean servesAnyName(NbdAddress address) throws IOException {
         var absent = new NbdAddress(address.host(), address.port(), address.export() + ".absent");
         try {
-            new NbdConnection(absent).close();
+            NbdConnection.open(absent).close();
             return true;
         } catch (NbdConnection.RefusedException _) {
             return false;
@@ -73,7 +73,7 @@ public record NbdSource(String url, long bytes) {
 
     /** Opens a connection, if the server still has this image. */
     NbdConnection connect() throws IOException {
-        NbdConnection connection = new NbdConnection(address());
+        NbdConnection connection = NbdConnection.open(address());
         try {
             if (!connection.isReadOnly()) {
                 throw new IOException("the export is writable");

@@ -15,6 +15,7 @@ import io.ashlar.backup.format.RepositoryKey;
 import io.ashlar.backup.store.StorageException;
 import io.ashlar.backup.store.StoreLocation;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.DiskFileWriter;
 import io.ashlar.cli.common.Invocation;
 import io.ashlar.cli.common.OutputFiles;
 import io.ashlar.cli.common.PrivateFile;
@@ -23,17 +24,15 @@ import io.ashlar.cli.text.Table;
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.PrintableText;
 import io.ashlar.common.Reason;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.files.NativeLibraries;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -53,10 +52,9 @@ import picocli.CommandLine.Parameters;
             "Without BACKUP and FILE, list the backups."
         })
 final class ExtractCommand implements Runnable {
-    private static final int PIECE_BYTES = 4 << 20;
-    private static final int READS_MAX = 6;
+    private static final int PIECE_BYTES = 1 << 20;
+    private static final int READS_MAX = 16;
     private static final Duration PATIENCE = Duration.ofMinutes(5);
-    private static final byte[] ZEROS = new byte[IndexPage.SLICE_BYTES];
 
     private record Piece(long offset, Future<byte[]> data) {}
 
@@ -194,8 +192,9 @@ final class ExtractCommand implements Runnable {
         ExecutorService readers =
                 Executors.newFixedThreadPool(READS_MAX, Thread.ofPlatform().daemon().factory());
         try {
-            try (FileChannel channel = PrivateFile.create(part)) {
-                copy(image, channel, readers, progress);
+            PrivateFile.create(part).close();
+            try (var writer = new DiskFileWriter(part, image.bytes(), _ -> {})) {
+                copy(image, writer, readers, progress);
             }
             PrivateFile.name(part, target);
             return progress.end();
@@ -213,16 +212,15 @@ final class ExtractCommand implements Runnable {
     }
 
     private static void copy(
-            Image image, FileChannel channel, ExecutorService readers, Progress progress)
+            Image image, DiskFileWriter writer, ExecutorService readers, Progress progress)
             throws IOException {
-        channel.write(ByteBuffer.allocate(1), image.bytes() - 1);
+
         Deque<Piece> pieces = new ArrayDeque<>();
         for (long at = 0; at < image.bytes() || !pieces.isEmpty(); ) {
             if (at >= image.bytes() || pieces.size() == READS_MAX) {
                 Piece piece = pieces.remove();
                 progress.at(
-                        piece.offset(),
-                        write(channel, piece.offset(), Futures.await(piece.data())));
+                        piece.offset(), write(writer, piece.offset(), Futures.await(piece.data())));
                 continue;
             }
             long offset = at;
@@ -233,20 +231,27 @@ final class ExtractCommand implements Runnable {
                 at += length;
             }
         }
+        writer.fsync(image.bytes());
     }
 
     /** Leaves holes for slices of zeros, and returns how many bytes it has written. */
-    private static int write(FileChannel channel, long offset, byte[] data) throws IOException {
+    private static int write(DiskFileWriter writer, long offset, byte[] bytes) throws IOException {
+        Payload data = Payload.of(bytes);
         int written = 0;
-        for (int at = 0; at < data.length; at += ZEROS.length) {
-            int length = Math.min(ZEROS.length, data.length - at);
-            if (!Arrays.equals(data, at, at + length, ZEROS, 0, length)) {
-                ByteBuffer slice = ByteBuffer.wrap(data, at, length);
-                while (slice.hasRemaining()) {
-                    written += channel.write(slice, offset + slice.position());
-                }
+        for (int start = 0, end; start < bytes.length; start = end + IndexPage.SLICE_BYTES) {
+            end = start;
+            while (end < bytes.length && !sliceAt(data, end).isZero()) {
+                end += sliceAt(data, end).length();
+            }
+            if (end > start) {
+                writer.write(offset + start, data.slice(start, end - start));
+                written += end - start;
             }
         }
         return written;
+    }
+
+    private static Payload sliceAt(Payload data, int offset) {
+        return data.slice(offset, Math.min(IndexPage.SLICE_BYTES, data.length() - offset));
     }
 }

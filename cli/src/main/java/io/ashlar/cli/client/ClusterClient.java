@@ -8,6 +8,7 @@ import io.ashlar.api.Request;
 import io.ashlar.api.Response;
 import io.ashlar.api.TlsContexts;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.transport.DataClient;
 import io.ashlar.common.Reason;
 import io.ashlar.common.crypt.TrustedCas;
 import io.ashlar.security.ClusterTrust;
@@ -23,7 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
-import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
@@ -58,6 +59,11 @@ public final class ClusterClient {
     private final ApiClient client;
     private final String token;
 
+    /** Null if no node uses HTTPS. */
+    private final @Nullable TrustManager trust;
+
+    private @Nullable DataClient data;
+
     /** A client of an open cluster. */
     public ClusterClient(String urls) {
         this(urls, Optional.empty());
@@ -80,26 +86,31 @@ public final class ClusterClient {
         }
         nodes = List.copyOf(parsed);
         token = credentials.map(Credentials::token).orElse("");
-        client =
-                nodes.stream().anyMatch(node -> node.getScheme().equals("https"))
-                        ? new ApiClient(
-                                credentials
-                                        .flatMap(Credentials::trust)
-                                        .map(ClusterTrust::context)
-                                        .orElseGet(ClusterClient::publicCas),
-                                HANDSHAKE_TIMEOUT)
-                        : new ApiClient(TlsContexts.none(), CONNECT_TIMEOUT);
-    }
-
-    private static SSLContext publicCas() {
         try {
-            return TrustedCas.ofSystem(System.getenv());
+            trust =
+                    nodes.stream().noneMatch(node -> node.getScheme().equals("https"))
+                            ? null
+                            : trust(credentials);
+            client =
+                    trust == null
+                            ? new ApiClient(TlsContexts.none(), CONNECT_TIMEOUT)
+                            : new ApiClient(
+                                    trust instanceof ClusterTrust ca
+                                            ? ca.context()
+                                            : TrustedCas.context(trust),
+                                    HANDSHAKE_TIMEOUT);
         } catch (GeneralSecurityException | IOException e) {
             throw CliException.failed(
                     "this machine's CA certificates cannot be read: "
                             + e.getMessage()
                             + "; install the package ca-certificates, or correct SSL_CERT_FILE");
         }
+    }
+
+    private static TrustManager trust(Optional<Credentials> credentials)
+            throws GeneralSecurityException, IOException {
+        Optional<ClusterTrust> ca = credentials.flatMap(Credentials::trust);
+        return ca.isPresent() ? ca.get() : TrustedCas.trustOfSystem(System.getenv());
     }
 
     /** Also accepts HOST:PORT, or an address with the default port. */
@@ -281,6 +292,18 @@ public final class ClusterClient {
         return send(node, new Request(call, TIMEOUT), client::send);
     }
 
+    /** Like {@link #exchange}, for a call whose request or response has a piece of a volume. */
+    Response exchangeData(URI node, Call<?> call) throws IOException {
+        return send(node, () -> data().send(node, call, TIMEOUT));
+    }
+
+    private synchronized DataClient data() throws IOException {
+        if (data == null) {
+            data = new DataClient(trust, token, CONNECT_TIMEOUT);
+        }
+        return data;
+    }
+
     private static Request request(String method, String path, @Nullable Object body, String key) {
         Request request = new Request(method, path, body, TIMEOUT);
         return method.equals("GET")
@@ -289,8 +312,21 @@ public final class ClusterClient {
     }
 
     private Response send(URI node, Request request, Attempt attempt) throws IOException {
+        return send(
+                node,
+                () ->
+                        attempt.send(
+                                node,
+                                request.token(node.getScheme().equals("https") ? token : "")));
+    }
+
+    private interface Sending {
+        Response send() throws IOException, InterruptedException;
+    }
+
+    private static Response send(URI node, Sending sending) throws IOException {
         try {
-            return attempt.send(node, request.token(node.getScheme().equals("https") ? token : ""));
+            return sending.send();
         } catch (IOException e) {
             URI server = URI.create(node.getScheme() + "://" + node.getRawAuthority());
             Optional<String> mismatch = ConnectionFailure.mismatch(server, e);

@@ -10,8 +10,8 @@ import io.ashlar.common.data.Payload;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -44,13 +44,22 @@ public final class RetryingClient {
     }
 
     public <T> Reply<T> send(Call<T> call) {
-        return new Reply<>(call, ClusterClient.body(exchange(call)));
+        return new Reply<>(call, ClusterClient.body(exchange(call, call.body() instanceof byte[])));
+    }
+
+    /** Sends the next calls to the node at this HOST:PORT, if that is one of the client's. */
+    public void prefer(String address) {
+        for (int i = 0; i < nodes.size(); i++) {
+            if (nodes.get(i).getAuthority().equals(address)) {
+                preferred.set(i);
+            }
+        }
     }
 
     /** Reads a piece of data and verifies its checksum; empty if it is all zeros. */
     public Optional<Payload> read(Call<byte[]> call) {
         for (int attempt = 1; ; attempt++) {
-            Response response = exchange(call);
+            Response response = exchange(call, true);
             if (response.status() == STATUS_EMPTY) {
                 return Optional.empty();
             }
@@ -74,10 +83,10 @@ public final class RetryingClient {
     }
 
     public static String checksum(byte[] data) {
-        return String.format(Locale.ROOT, "%08x", Crc32c.of(data, 0, data.length));
+        return HexFormat.of().toHexDigits(Crc32c.of(data, 0, data.length));
     }
 
-    private Response exchange(Call<?> call) {
+    private Response exchange(Call<?> call, boolean hasData) {
         long begun = System.nanoTime();
         Response refused = null;
         for (int attempt = 0; ; attempt++) {
@@ -85,7 +94,9 @@ public final class RetryingClient {
             int chosen = Math.floorMod(seen, nodes.size());
             String problem;
             try {
-                Response response = client.exchange(nodes.get(chosen), call);
+                URI node = nodes.get(chosen);
+                Response response =
+                        hasData ? client.exchangeData(node, call) : client.exchange(node, call);
                 if (response.status() != STATUS_UNAVAILABLE) {
                     return response;
                 }

@@ -1,14 +1,12 @@
 package io.ashlar.cli.export;
 
+import io.ashlar.cli.common.DiskFileWriter;
 import io.ashlar.cli.common.PrivateFile;
 import io.ashlar.common.data.Payload;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -20,9 +18,6 @@ import tools.jackson.databind.json.JsonMapper;
  * it is valid.
  */
 final class RawFile implements ExportSink {
-    /** The file is fsynced and checkpointed after this much data. */
-    private static final long CHECKPOINT_BYTES = 256L << 20;
-
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     /**
@@ -58,13 +53,14 @@ final class RawFile implements ExportSink {
 
     private final Path file;
     private final Checkpoint begun;
-    private final FileChannel channel;
-    private long sinceCheckpoint;
+    private final long bytes;
+    private final DiskFileWriter writer;
 
-    private RawFile(Path file, Checkpoint begun, FileChannel channel) {
+    private RawFile(Path file, Checkpoint begun, long bytes) throws IOException {
         this.file = file;
         this.begun = begun;
-        this.channel = channel;
+        this.bytes = bytes;
+        this.writer = new DiskFileWriter(file, bytes, this::checkpoint);
     }
 
     /**
@@ -72,34 +68,21 @@ final class RawFile implements ExportSink {
      * @param bytes the volume's size
      */
     static RawFile open(Path file, Checkpoint begun, long bytes) throws IOException {
-        FileChannel channel =
-                begun.position() == 0
-                        ? PrivateFile.create(file)
-                        : FileChannel.open(file, StandardOpenOption.WRITE);
-        RawFile raw = new RawFile(file, begun, channel);
-        if (channel.size() < bytes) {
-            channel.write(ByteBuffer.allocate(1), bytes - 1); // extends the file with a hole
+        if (begun.position() == 0) {
+            PrivateFile.create(file).close();
         }
-        raw.checkpoint(begun.position());
+        RawFile raw = new RawFile(file, begun, bytes);
+        raw.writer.fsync(begun.position());
         return raw;
     }
 
     @Override
     public void data(long offset, Payload data) throws IOException {
-        ByteBuffer buffer = ByteBuffer.wrap(data.array(), data.offset(), data.length());
-        long at = offset;
-        while (buffer.hasRemaining()) {
-            at += channel.write(buffer, at);
-        }
-        sinceCheckpoint += data.length();
-        if (sinceCheckpoint >= CHECKPOINT_BYTES) {
-            checkpoint(at);
-        }
+        writer.write(offset, data);
     }
 
     private void checkpoint(long position) throws IOException {
-        channel.force(false);
-        sinceCheckpoint = 0;
+
         Path checkpoint = Checkpoint.path(file);
         Path fresh = checkpoint.resolveSibling(checkpoint.getFileName() + ".new");
         Files.write(fresh, MAPPER.writeValueAsBytes(begun.at(position)));
@@ -117,11 +100,11 @@ final class RawFile implements ExportSink {
 
     @Override
     public void finish() throws IOException {
-        checkpoint(channel.size()); // the remaining steps can be interrupted too
+        writer.fsync(bytes); // the remaining steps can be interrupted too
     }
 
     @Override
     public void close() throws IOException {
-        channel.close();
+        writer.close();
     }
 }

@@ -3,11 +3,11 @@ package io.ashlar.cli.transfer;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Shell;
 import io.ashlar.cli.image.DamagedImageException;
+import io.ashlar.cli.image.ImageLayout;
 import io.ashlar.cli.image.VhdFooter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,7 +125,7 @@ record DiskImage(
                                 .get());
     }
 
-    /** Converts the image with qemu-img, through a temporary file. */
+    /** Checks the image with qemu-img, and streams its disk. */
     private RawSource byQemu(ImageKind kind, Path image) throws IOException {
         ImportFormat format = kind.format();
         if (format == null) {
@@ -162,27 +162,16 @@ record DiskImage(
                 name,
                 diskBytes,
                 RawSource.fingerprint(start, image),
-                () -> {
-                    Path raw = besides(image);
-                    raw.toFile().deleteOnExit();
-                    QemuImg.toRaw(image, kind.program(), raw);
-                    InputStream in = Files.newInputStream(raw);
-                    Files.delete(raw); // the data stays readable until the stream is closed
-                    return in;
-                },
+                () ->
+                        QemuDisk.open(
+                                image,
+                                kind.program(),
+                                () -> ImageLayout.check(image, kind.program(), diskBytes)),
                 () -> QemuImg.readAll(image, kind.program(), diskBytes));
     }
 
     private void tell(String what) {
         err.println("ashlar: " + name + " is " + what);
-    }
-
-    /** Prefers the image's directory, which is likely to have enough space. */
-    static Path besides(Path image) throws IOException {
-        Path directory = image.toAbsolutePath().getParent();
-        return directory != null && Files.isWritable(directory)
-                ? Files.createTempFile(directory, ".ashlar-", ".raw")
-                : Files.createTempFile("ashlar-", ".raw");
     }
 
     // ---- compressed files
@@ -269,7 +258,7 @@ record DiskImage(
             if (System.nanoTime() - deadline > 0) {
                 return file.toString().matches("(?i).*\\.vhd\\.\\w+");
             }
-            end = Import.lastOf(end, piece);
+            end = Import.lastOf(end, piece, piece.length);
         }
         return VhdFooter.atEndOf(end) != null;
     }

@@ -7,6 +7,7 @@ import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.StaleViewOption;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.image.DamagedImageException;
 import io.ashlar.cli.image.VhdFooter;
 import io.ashlar.cli.text.Progress;
 import io.ashlar.cli.text.Words;
@@ -25,11 +26,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.SequenceInputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -314,6 +315,10 @@ final class Import {
             throw refused(contents.name(), e);
         } catch (CliException | IOException e) {
             progress.end();
+            if (e instanceof DamagedImageException damage) {
+                target.cancel();
+                throw refused(contents.name(), unreadable(damage));
+            }
             target.printResumeHint();
             throw e;
         } finally {
@@ -372,44 +377,62 @@ final class Import {
      */
     private long copy(InputStream in, VolumeWriter writer, long start, RawSource contents, long end)
             throws IOException {
-        long came = 0;
+        long came = in instanceof QemuDisk disk ? disk.skip(start) : 0;
         byte[] last = new byte[0];
         while (true) {
-            int most =
-                    came < start
-                            ? (int) Math.min(Sizes.PAYLOAD_BYTES_MAX, start - came)
-                            : Sizes.PAYLOAD_BYTES_MAX;
-            byte[] piece = in.readNBytes(most);
-            if (piece.length == 0) {
+            long zeros = in instanceof QemuDisk disk ? disk.skipZeros() : 0;
+            if (zeros > 0) {
+                writeZeros(writer, came, zeros);
+                came += zeros;
+                continue;
+            }
+            // A piece does not cross a chunk's end.
+            long most = Sizes.PAYLOAD_BYTES_MAX - came % Sizes.PAYLOAD_BYTES_MAX;
+            byte[] piece = new byte[(int) (came < start ? Math.min(most, start - came) : most)];
+            int count = in.readNBytes(piece, 0, piece.length);
+            if (count == 0) {
                 checkEnd(contents, last);
                 return came;
             }
-            last = lastOf(last, piece);
+            last = lastOf(last, piece, count);
             long position = came;
-            came += piece.length;
+            came += count;
             if (position < start) {
                 continue; // already imported
             }
-            int padded = (int) ImportTarget.wholeBlocks(piece.length);
+            int padded = (int) ImportTarget.wholeBlocks(count);
             if (position + padded > end) {
                 if (in.read() < 0) {
                     checkEnd(contents, last);
                 }
                 throw new WireFormatException(tooLong(end));
             }
-            Payload data = Payload.of(Arrays.copyOf(piece, padded));
-            if (!data.isZero()) {
+            Payload data = Payload.of(piece).slice(0, padded);
+            if (data.isZero()) {
+                writeZeros(writer, position, padded);
+            } else {
                 writer.data(position, data);
-            } else if (wanted.resume()) {
-                writer.zeros(position, data.length()); // a new volume reads as zeros anyway
             }
         }
     }
 
-    static byte[] lastOf(byte[] before, byte[] piece) {
-        byte[] both = Arrays.copyOf(before, before.length + piece.length);
-        System.arraycopy(piece, 0, both, before.length, piece.length);
-        return Arrays.copyOfRange(both, Math.max(0, both.length - VhdFooter.BYTES), both.length);
+    private void writeZeros(VolumeWriter writer, long offset, long length) {
+        if (wanted.resume()) { // a new volume reads as zeros anyway
+            writer.zeros(offset, length);
+        }
+    }
+
+    /**
+     * The last bytes of {@code before} and the first {@code count} of {@code piece}: enough for a
+     * footer.
+     */
+    static byte[] lastOf(byte[] before, byte[] piece, int count) {
+        int taken = Math.min(count, VhdFooter.BYTES);
+        int kept = Math.min(before.length, VhdFooter.BYTES - taken);
+        return ByteBuffer.allocate(kept + taken)
+                .put(before, before.length - kept, kept)
+                .put(piece, count - taken, taken)
+                .array();
     }
 
     /** A fixed VHD from a pipe is only recognizable at its end. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the reader for a disk file of an OVA. Stream-optimized VMDKs and raw disks are decoded as
- * they are read. Other formats need random access, and go through temporary files and qemu-img.
+ * they are read. Other formats need random access, and go through a temporary file and QEMU.
  */
 final class OvaDisks {
     private static final Set<ImageKind> CONVERTED =
@@ -120,14 +120,19 @@ final class OvaDisks {
         Path image = temporary(ova);
         try {
             spool(in, image);
-            return toRaw(image, kind, name, temporary(ova));
+            return decode(image, kind, name);
         } finally {
             Files.delete(image);
         }
     }
 
+    /** Prefers the archive's directory, which is likely to have enough space. */
     private static Path temporary(@Nullable Path ova) throws IOException {
-        Path file = ova == null ? Files.createTempFile("ashlar-", ".raw") : DiskImage.besides(ova);
+        Path directory = ova == null ? null : ova.toAbsolutePath().getParent();
+        Path file =
+                directory != null && Files.isWritable(directory)
+                        ? Files.createTempFile(directory, ".ashlar-", ".raw")
+                        : Files.createTempFile("ashlar-", ".raw");
         file.toFile().deleteOnExit();
         return file;
     }
@@ -141,27 +146,27 @@ final class OvaDisks {
                 } catch (IOException e) {
                     throw new OvaException(
                             "cannot write " + image + " (" + Reason.of(e) + ")",
-                            "move the OVA to a directory with room for two copies of the disk");
+                            "move the OVA to a directory with room for a copy of the disk");
                 }
             }
         }
     }
 
-    private static DiskReader toRaw(Path image, ImageKind kind, String name, Path raw)
-            throws IOException {
+    private static DiskReader decode(Path image, ImageKind kind, String name) throws IOException {
         try {
             long bytes = QemuImg.diskBytes(image, kind.program());
-            QemuImg.toRaw(image, kind.program(), raw);
-            return new Raw(Files.newInputStream(raw), bytes, name);
+            return new Raw(QemuDisk.open(image, kind.program(), () -> {}), bytes, name);
         } catch (CliException e) {
             throw OvaException.needsUnpacking(name + " is encrypted, or depends on another file");
         } catch (DamagedImageException e) {
-            throw OvaException.damaged(name + " is truncated or damaged: " + e.reason());
+            throw damaged(name, e);
         } catch (IOException e) {
             throw OvaException.needsUnpacking(name + " cannot be converted (" + Reason.of(e) + ")");
-        } finally {
-            Files.delete(raw); // the data stays readable until the stream is closed
         }
+    }
+
+    private static OvaException damaged(String name, DamagedImageException cause) {
+        return OvaException.damaged(name + " is truncated or damaged: " + cause.reason());
     }
 
     /** Raw data in whole sectors, of at most {@code bytes}. */
@@ -191,7 +196,7 @@ final class OvaDisks {
         public void copyTo(Sink sink) throws IOException {
             byte[] piece = new byte[OvaArchive.BUFFER_BYTES];
             int count;
-            while ((count = in.readNBytes(piece, 0, piece.length)) > 0) {
+            while ((count = next(piece)) > 0) {
                 if (offset + count > bytes) {
                     throw OvaException.needsUnpacking(name + " is larger than the disk's capacity");
                 }
@@ -202,6 +207,15 @@ final class OvaDisks {
                 }
                 sink.write(offset, piece, count);
                 offset += count;
+            }
+        }
+
+        private int next(byte[] piece) throws IOException {
+            try {
+                offset += in instanceof QemuDisk disk ? disk.skipZeros() : 0;
+                return in.readNBytes(piece, 0, piece.length);
+            } catch (DamagedImageException e) {
+                throw damaged(name, e);
             }
         }
 

@@ -160,14 +160,6 @@ public final class QemuImg {
         return fresh;
     }
 
-    /** Converts an image to raw data in an existing file. */
-    static void toRaw(Path image, String format, Path raw) throws IOException {
-        List<String> command = new ArrayList<>(List.of("qemu-img", "convert"));
-        command.addAll(source(image, format));
-        command.addAll(List.of("-O", "raw", name(raw)));
-        run(command);
-    }
-
     /** Decodes all data of an image, and discards it. */
     static void readAll(Path image, String format, long diskBytes) throws IOException {
         List<String> command =
@@ -181,7 +173,7 @@ public final class QemuImg {
      * The arguments that name an image. For some VHD creators qemu-img would derive the size from
      * the geometry, and truncate the disk.
      */
-    private static List<String> source(Path image, String format) {
+    static List<String> source(Path image, String format) {
         return format.equals("vpc")
                 ? List.of(
                         "--image-opts",

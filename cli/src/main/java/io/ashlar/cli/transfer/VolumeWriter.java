@@ -19,7 +19,7 @@ import java.util.concurrent.Future;
  * skips what was written before an interruption. Not thread-safe.
  */
 final class VolumeWriter implements AutoCloseable {
-    private static final int PIECES = 8;
+    private static final int PIECES = 12;
     private static final Duration NOTE = Duration.ofSeconds(5);
 
     /** Maximum bytes to zero per request. */
@@ -44,6 +44,9 @@ final class VolumeWriter implements AutoCloseable {
         this.stream = begun.stream();
         this.start = begun.position();
         this.progress = progress;
+        if (begun.ownerApi() != null) {
+            client.prefer(begun.ownerApi());
+        }
     }
 
     void data(long offset, Payload data) {
@@ -52,7 +55,10 @@ final class VolumeWriter implements AutoCloseable {
                 data.length(),
                 data.length(),
                 () -> {
-                    byte[] body = data.toByteArray();
+                    byte[] body =
+                            data.length() == data.array().length
+                                    ? data.array()
+                                    : data.toByteArray();
                     String checksum = RetryingClient.checksum(body);
                     client.send(Api.writeImport(volume, body, stream, offset, null, checksum));
                 });

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
 
 /** TLS clients of servers outside the cluster. */
 public final class TrustedCas {
@@ -33,18 +35,29 @@ public final class TrustedCas {
      */
     public static SSLContext ofSystem(Map<String, String> environment)
             throws GeneralSecurityException, IOException {
+        return context(trustOfSystem(environment));
+    }
+
+    /** The trust of {@link #ofSystem}. */
+    public static TrustManager trustOfSystem(Map<String, String> environment)
+            throws GeneralSecurityException, IOException {
         String named = environment.getOrDefault("SSL_CERT_FILE", "");
         Optional<Path> bundle =
                 named.isEmpty()
                         ? BUNDLES.stream().map(Path::of).filter(Files::isReadable).findFirst()
                         : Optional.of(Path.of(named));
-        return bundle.isEmpty() || System.getProperty("javax.net.ssl.trustStore") != null
-                ? SSLContext.getDefault()
-                : of(Files.readAllBytes(bundle.get()));
+        return trust(
+                bundle.isEmpty() || System.getProperty("javax.net.ssl.trustStore") != null
+                        ? null
+                        : store(Files.readAllBytes(bundle.get())));
     }
 
     /** Trusts only these certificates, in PEM format. */
     public static SSLContext of(byte[] pem) throws GeneralSecurityException, IOException {
+        return context(trust(store(pem)));
+    }
+
+    private static KeyStore store(byte[] pem) throws GeneralSecurityException, IOException {
         KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
         trusted.load(null, null);
         for (Certificate each :
@@ -55,10 +68,21 @@ public final class TrustedCas {
         if (trusted.size() == 0) {
             throw new GeneralSecurityException("no certificate");
         }
+        return trusted;
+    }
+
+    /**
+     * @param trusted null for the Java runtime's
+     */
+    private static TrustManager trust(@Nullable KeyStore trusted) throws GeneralSecurityException {
         var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(trusted);
+        return factory.getTrustManagers()[0];
+    }
+
+    public static SSLContext context(TrustManager trust) throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, factory.getTrustManagers(), null);
+        context.init(null, new TrustManager[] {trust}, null);
         return context;
     }
 }

@@ -365,17 +365,22 @@ public record SnapshotContents(
             asked.add(new PgRequest.ReadSnapshot(pg, found.chunk(chunk), inChunk, part));
             at += part;
         }
-        byte[] piece = new byte[length];
+        List<PgReply.Done> parts = ask(asked);
+        byte[] first = parts.isEmpty() ? new byte[0] : parts.getFirst().data().array();
+        boolean isWhole = parts.size() == 1 && first.length == length;
+        byte[] piece = isWhole ? first : new byte[length];
         int at = 0;
         int checksum = 0;
         boolean isZero = true;
-        for (PgReply.Done part : ask(asked)) {
+        for (PgReply.Done part : parts) {
             for (int block : part.checksums()) {
                 // Combine the stored checksums, so that the check is end to end.
                 checksum = Crc32c.combine(checksum, block, Sizes.BLOCK_BYTES);
             }
             isZero = isZero && part.data().isZero();
-            part.data().copyTo(0, piece, at, part.data().length());
+            if (!isWhole) {
+                part.data().copyTo(0, piece, at, part.data().length());
+            }
             at += part.data().length();
         }
         return new Piece(isZero ? new byte[0] : piece, checksum);

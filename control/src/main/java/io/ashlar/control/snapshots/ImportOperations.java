@@ -15,6 +15,7 @@ import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.volumes.VolumeOperations;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.ImportRecord;
 import io.ashlar.metadata.volumes.SnapshotRecord;
@@ -45,13 +46,15 @@ public record ImportOperations(
     private static final UUID NO_ID = new UUID(0, 0);
 
     private record Found(VolumeRecord volume, ImportRecord running) {
-        Schemas.Import view(@Nullable List<String> notes) {
+        Schemas.Import view(ControlState state, @Nullable List<String> notes) {
+            NodeRecord owner = state.nodes().get(volume.owner().node());
             return new Schemas.Import(
                     volume.name(),
                     running.stream(),
                     running.isChecked(),
                     running.position(),
-                    notes);
+                    notes,
+                    owner == null ? null : owner.addresses().api());
         }
     }
 
@@ -85,7 +88,7 @@ public record ImportOperations(
                                 + "'");
             }
             checkEncrypted(volume, request);
-            return compared(new Found(volume, running), end).view(null);
+            return compared(new Found(volume, running), end).view(state, null);
         }
         long base = 0;
         List<String> notes = null;
@@ -116,7 +119,7 @@ public record ImportOperations(
         if (now.volume().bytes() < bytes) {
             volumes.resize(name, new Schemas.ResizeVolume(null, bytes, null, null));
         }
-        return now.view(notes);
+        return now.view(state, notes);
     }
 
     /**

@@ -1,0 +1,138 @@
+package io.ashlar.cli.transfer;
+
+import io.ashlar.backup.nbd.NbdConnection;
+import io.ashlar.cli.common.Waits;
+import io.ashlar.cli.image.DamagedImageException;
+import io.ashlar.common.Sizes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.commons.io.file.PathUtils;
+
+/** The disk in an image, which a {@code qemu-nbd} process decodes as it is read. */
+final class QemuDisk extends InputStream {
+    private static final Duration START_POLL = Duration.ofMillis(5);
+    private static final int STATUS_BYTES = 1 << 30;
+
+    private final Path image;
+    private final Process server;
+    private final NbdConnection connection;
+    private final RawSource.Verifier atEnd;
+    private long position;
+
+    private QemuDisk(
+            Path image, Process server, NbdConnection connection, RawSource.Verifier atEnd) {
+        this.atEnd = atEnd;
+        this.image = image;
+        this.server = server;
+        this.connection = connection;
+    }
+
+    /**
+     * The image may be deleted once this returns. The process ends when its connection does.
+     *
+     * @param atEnd checks the image again, since QEMU reads zeros from a file that was cut
+     *     meanwhile
+     */
+    static QemuDisk open(Path image, String format, RawSource.Verifier atEnd) throws IOException {
+        Path directory = Files.createTempDirectory("ashlar-");
+        Path socket = directory.resolve("nbd");
+        Path pid = directory.resolve("pid");
+        Path log = directory.resolve("log");
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                "qemu-nbd",
+                                "--read-only",
+                                "--socket=" + socket,
+                                "--pid-file=" + pid));
+        command.addAll(QemuImg.source(image, format));
+        try {
+            Process server =
+                    new ProcessBuilder(command)
+                            .redirectErrorStream(true)
+                            .redirectOutput(log.toFile())
+                            .start();
+            try {
+                while (!Files.exists(pid)) { // written once the image is open
+                    if (!server.isAlive()) {
+                        throw new IOException(Files.readString(log).strip());
+                    }
+                    Waits.sleep(START_POLL);
+                }
+                return new QemuDisk(image, server, NbdConnection.open(socket), atEnd);
+            } catch (IOException | RuntimeException e) {
+                server.destroy();
+                throw e;
+            }
+        } finally {
+            PathUtils.deleteDirectory(directory);
+        }
+    }
+
+    /** Skips whole blocks that the image declares as zeros, and returns how many bytes. */
+    long skipZeros() throws IOException {
+        int asked = (int) Math.min(STATUS_BYTES, connection.bytes() - position);
+        try {
+            return asked == 0
+                    ? 0
+                    : skip(
+                            connection.zeros(position, asked)
+                                    / Sizes.BLOCK_BYTES
+                                    * Sizes.BLOCK_BYTES);
+        } catch (NbdConnection.ReadException _) {
+            throw undecodable();
+        }
+    }
+
+    @Override
+    public long skip(long bytes) {
+        long skipped = Math.clamp(bytes, 0, connection.bytes() - position);
+        position += skipped;
+        return skipped;
+    }
+
+    /**
+     * @throws DamagedImageException if the data cannot be decoded
+     */
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+        int count = (int) Math.min(length, connection.bytes() - position);
+        if (length == 0) {
+            return 0;
+        }
+        if (count == 0) {
+            atEnd.verify();
+            return -1;
+        }
+        try {
+            connection.read(position, ByteBuffer.wrap(target, offset, count).slice());
+        } catch (NbdConnection.ReadException _) {
+            throw undecodable();
+        }
+        position += count;
+        return count;
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    private DamagedImageException undecodable() {
+        return new DamagedImageException(
+                image, "its data after byte " + position + " cannot be read");
+    }
+
+    @Override
+    public void close() {
+        connection.close();
+        server.destroy();
+    }
+}
