@@ -14,6 +14,11 @@ enum Feature {
         @Override
         void measure(Subject data, Rig rig) {
             Path image = data.image();
+            // Otherwise only the reference would pay for growing the nodes' files.
+            String first = data.newName();
+            rig.cluster.create(first, data.mebibytes, Map.of());
+            data.copyToLun(image, first);
+            Rig.delete(rig.cluster, first);
             String volume = data.newName();
             rig.cluster.create(volume, data.mebibytes, Map.of());
             data.time(Row.HOST_WRITE, () -> data.copyToLun(image, volume));

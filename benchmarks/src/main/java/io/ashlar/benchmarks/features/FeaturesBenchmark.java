@@ -61,7 +61,7 @@ final class FeaturesBenchmark implements Runnable {
     @Option(
             names = "--warm-up",
             description = "MiB that each feature moves first; default: ${DEFAULT-VALUE}.")
-    private int warmUpMebibytes = 512;
+    private int warmUpMebibytes = 2048;
 
     @Option(
             names = "--round-trips",
