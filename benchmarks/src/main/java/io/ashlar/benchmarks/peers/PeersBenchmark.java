@@ -62,7 +62,7 @@ final class PeersBenchmark implements Runnable {
             paramLabel = "ROW",
             description =
                     "Of write-4k-1, write-4k-32, three-4k-32, small-4k-32, large-4k-32, read-4k-1,"
-                            + " read-4k-32, write-256k-8, read-256k-8, uncached-4k-32, aged-256k-8, reread-256k-8,"
+                            + " read-4k-32, write-256k-8, read-256k-8, uncached-4k-1, uncached-4k-32, aged-256k-8, reread-256k-8,"
                             + " rebuild, first and idle; default: all.")
     private List<String> rows = Arrays.stream(Row.values()).map(Row::id).toList();
 

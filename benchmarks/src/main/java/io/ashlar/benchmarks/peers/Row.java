@@ -37,6 +37,12 @@ enum Row {
     READ_4K_32("read-4k-32", "random read 4 KiB, 32", new Load("randread", 4096, 32), 8, 0.125),
     WRITE_256K_8("write-256k-8", "write 256 KiB, 8", new Load("write", 256 << 10, 8), 2.2, 0.333),
     READ_256K_8("read-256k-8", "read 256 KiB, 8", new Load("read", 256 << 10, 8), 3, 0.5),
+    UNCACHED_4K_1(
+            "uncached-4k-1",
+            "random read 4 KiB, 1, not cached",
+            new Load("readonce", 4096, 1),
+            0,
+            0),
     UNCACHED_4K_32(
             "uncached-4k-32",
             "random read 4 KiB, 32, not cached",

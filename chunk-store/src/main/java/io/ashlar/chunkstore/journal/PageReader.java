@@ -1,6 +1,7 @@
 package io.ashlar.chunkstore.journal;
 
 import io.ashlar.common.Check;
+import io.ashlar.common.time.Clock;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -48,6 +49,7 @@ public final class PageReader implements AutoCloseable {
     }
 
     private final DiskFile file;
+    private final Polling polling;
     private final Runnable afterCompletions;
     private final ArrayDeque<Extent> queued = new ArrayDeque<>();
 
@@ -55,6 +57,7 @@ public final class PageReader implements AutoCloseable {
     private final @Nullable Extent[] inFlight = new Extent[PAGES_MAX];
 
     private int inFlightCount;
+    private boolean mayPoll;
     private @Nullable IoRing ring;
     private ByteBuffer buffer = newBuffer();
 
@@ -65,7 +68,8 @@ public final class PageReader implements AutoCloseable {
      * @param usesIoUring false to read with {@code pread} only
      * @param afterCompletions runs whenever some extents have completed, before it waits for more
      */
-    public PageReader(DiskFile file, boolean usesIoUring, Runnable afterCompletions) {
+    public PageReader(DiskFile file, boolean usesIoUring, Clock clock, Runnable afterCompletions) {
+        this.polling = new Polling(clock);
         this.afterCompletions = afterCompletions;
         this.file = file;
         try {
@@ -107,6 +111,11 @@ public final class PageReader implements AutoCloseable {
         }
     }
 
+    /** Sets whether {@link #drain} may poll for completions before it sleeps. */
+    public void allowPolling(boolean isAllowed) {
+        mayPoll = isAllowed;
+    }
+
     public void add(Extent extent) {
         queued.add(extent);
     }
@@ -144,6 +153,13 @@ public final class PageReader implements AutoCloseable {
                     address + (long) slot * PageFile.PAGE_BYTES,
                     extent.count * PageFile.PAGE_BYTES);
             slot += extent.count;
+        }
+        if (mayPoll && polling.isWorthwhile()) {
+            polling.poll(() -> {
+                current.submitAndWait(0, this::onCompletion);
+                return inFlightCount == 0;
+            });
+            afterCompletions.run();
         }
         // Cached pages complete at once. After that, waiting for half of the rest saves wake-ups.
         for (int awaited = 1; inFlightCount > 0; awaited = Math.ceilDiv(inFlightCount, 2)) {

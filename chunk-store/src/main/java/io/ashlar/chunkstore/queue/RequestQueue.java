@@ -195,8 +195,8 @@ public final class RequestQueue<R extends Request, W extends Request> {
         return writes.bytes();
     }
 
-    /** Whether no read is queued or in flight, so that held writes can proceed. */
-    public boolean isIdleOfReads() {
-        return reading == 0 && reads.count() == 0;
+    /** The reads that are queued or in flight. Held writes can proceed when there are none. */
+    public int readCount() {
+        return reading + reads.count();
     }
 }

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every extent gets its own pages, once, with io_uring and without. */
 class PageReaderTest {
@@ -59,11 +59,12 @@ class PageReaderTest {
 
     /** More than fits the buffer, partly beyond the end of the file, and added while draining. */
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void readsManyExtents(boolean usesIoUring) throws IOException {
+    @CsvSource({"true, false", "true, true", "false, false"})
+    void readsManyExtents(boolean usesIoUring, boolean mayPoll) throws IOException {
         RandomSource random = RandomSource.seeded(1);
         try (DiskFile file = numberedFile();
-                PageReader reader = new PageReader(file, usesIoUring, () -> {})) {
+                PageReader reader = new PageReader(file, usesIoUring, System::nanoTime, () -> {})) {
+            reader.allowPolling(mayPoll);
             for (int i = 0; i < 1000; i++) {
                 int count = i % 100 == 0 ? PageReader.PAGES_MAX : 1 + random.nextInt(4);
                 Runnable more = () -> reader.add(extent(random.nextInt(PAGES), 1, true, () -> {}));
@@ -79,7 +80,7 @@ class PageReaderTest {
     @Test
     void pagesThatWereJustReadMayBeCached() throws IOException {
         try (DiskFile file = numberedFile();
-                PageReader reader = new PageReader(file, true, () -> {})) {
+                PageReader reader = new PageReader(file, true, System::nanoTime, () -> {})) {
             reader.add(extent(500, 16, false, () -> {}));
             reader.drain();
 
@@ -91,7 +92,7 @@ class PageReaderTest {
     @Test
     void reportsErrors() throws IOException {
         try (DiskFile file = numberedFile();
-                PageReader reader = new PageReader(file, true, () -> {})) {
+                PageReader reader = new PageReader(file, true, System::nanoTime, () -> {})) {
             reader.add(extent(PAGES - 1, 2, false, () -> {}));
             Thread.currentThread().interrupt(); // makes the channel's read fail
             reader.drain();

@@ -159,7 +159,7 @@ class RequestQueueTest {
                 writerFree = now + 1 + random.nextInt(random.nextInt(5) == 0 ? 3000 : 300);
                 held = writerFree - now;
             } else if (!isWriting && !writes.isEmpty()) {
-                assertThat(isReadsFirst && !queue.isIdleOfReads()).as("held for reads").isTrue();
+                assertThat(isReadsFirst && queue.readCount() > 0).as("held for reads").isTrue();
                 long since = Math.max(writes.getFirst().arrived, writeEnded);
                 assertThat(now + held).isLessThanOrEqualTo(since + WRITE_HELD_MAX);
             }

@@ -1,6 +1,7 @@
 package io.ashlar.chunkstore.rocks.io;
 
 import io.ashlar.chunkstore.QueueActivity;
+import io.ashlar.chunkstore.journal.Polling;
 import io.ashlar.chunkstore.queue.RequestQueue;
 import io.ashlar.common.Check;
 import io.ashlar.common.Shard;
@@ -24,6 +25,11 @@ public final class DeviceQueue {
     /** A batch of reads ends with the request that reaches this size. */
     private static final long READ_BATCH_BYTES = 512 << 10;
 
+    /** A thread polls only after this many reads in a row were small, and alone in the device. */
+    private static final int SERIAL_READS = 8;
+
+    private static final long POLLED_BYTES_MAX = 32 << 10;
+
     /** With this much queued, a thread is woken at once. */
     private static final long PLUGGED_BYTES_MAX = 256 << 10;
 
@@ -37,6 +43,12 @@ public final class DeviceQueue {
     private final Kind writes;
     private final WriteProgress writeProgress;
 
+    /** Used by one reader at a time; see {@link #pollReads}. */
+    private final Polling polling;
+
+    /** Up to {@link #SERIAL_READS}. Guarded by the lock. */
+    private int serialReads;
+
     /** When the last write of a placement group arrived. */
     private volatile long groupWriteNanos;
 
@@ -49,11 +61,17 @@ public final class DeviceQueue {
         boolean isClosed;
         boolean isWaking;
 
+        /** Whether a thread is polling, and so needs no wake-up for the next request. */
+        boolean isPolling;
+
         /** The shard that has yet to run {@link #unplug}, if any. */
         @Nullable Executor plugged;
 
         final Runnable unplug = this::unplug;
-        int waiting;
+
+        /** Also read without the lock, by a thread that polls. */
+        volatile int waiting;
+
         long bytes;
         long taken;
         long submissions;
@@ -81,7 +99,7 @@ public final class DeviceQueue {
                         bytesMax);
             }
             noteWaits(now);
-            waiting++;
+            waiting = waiting + 1;
             bytes += request.bytes();
             wakeFor(executor);
         }
@@ -92,7 +110,7 @@ public final class DeviceQueue {
          */
         @SuppressWarnings("ReferenceEquality") // executors have no other equality
         private void wakeFor(Executor executor) {
-            if (isWaking || !lock.hasWaiters(changed)) {
+            if (isWaking || isPolling || !lock.hasWaiters(changed)) {
                 return;
             }
             if (bytes >= PLUGGED_BYTES_MAX
@@ -131,7 +149,7 @@ public final class DeviceQueue {
         private void remove(List<? extends Request> gone, long now) {
             noteWaits(now);
             bytes -= bytesOf(gone);
-            waiting -= gone.size();
+            waiting = waiting - gone.size();
             taken += gone.size();
             submissions++;
         }
@@ -184,6 +202,7 @@ public final class DeviceQueue {
         this.clock = clock;
         this.groupWriteNanos = clock.nanos();
         this.writeProgress = new WriteProgress(clock);
+        this.polling = new Polling(clock);
         this.reads = new Kind("reads of " + name, pendingMax, bytesMax);
         this.writes = new Kind("writes of " + name, pendingMax, bytesMax);
     }
@@ -227,19 +246,29 @@ public final class DeviceQueue {
      * closed.
      *
      * @param batch the previous, completed batch on entry; the next one on return
+     * @return whether the device gets one small read at a time, so that only its latency counts
      */
-    void nextReads(List<List<PendingRead>> batch, int countMax) {
+    boolean nextReads(List<List<PendingRead>> batch, int countMax) {
         lock.lock();
         try {
             for (int i = 0; i < batch.size(); i++) {
                 requests.onRead();
             }
-            if (!batch.isEmpty() && writes.waiting > 0 && requests.isIdleOfReads()) {
+            if (!batch.isEmpty() && writes.waiting > 0 && requests.readCount() == 0) {
                 writes.changed.signal();
+            }
+            if (!batch.isEmpty() && serialReads == SERIAL_READS && reads.waiting == 0) {
+                pollReads();
             }
             batch.clear();
             List<PendingRead> first = new ArrayList<>(1);
             reads.await(first, now -> requests.takeReads(first, now));
+            boolean isAlone =
+                    first.size() == 1
+                            && requests.readCount() == 1
+                            && first.getFirst().isBatched()
+                            && bytesOf(first) <= POLLED_BYTES_MAX;
+            serialReads = isAlone ? Math.min(serialReads + 1, SERIAL_READS) : 0;
             if (!first.isEmpty()) {
                 batch.add(first);
                 takeMoreReads(batch, countMax, reads.bytes + bytesOf(first));
@@ -247,8 +276,27 @@ public final class DeviceQueue {
             if (reads.waiting > 0) {
                 reads.wake();
             }
+            return serialReads == SERIAL_READS;
         } finally {
             lock.unlock();
+        }
+    }
+
+    /**
+     * Waits briefly for the next read of a host that sends one at a time, which then wakes no
+     * thread.
+     */
+    private void pollReads() {
+        if (reads.isPolling || !polling.isWorthwhile()) {
+            return;
+        }
+        reads.isPolling = true;
+        lock.unlock();
+        try {
+            polling.poll(() -> reads.waiting > 0);
+        } finally {
+            lock.lock();
+            reads.isPolling = false;
         }
     }
 

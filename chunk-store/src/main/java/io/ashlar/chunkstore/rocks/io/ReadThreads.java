@@ -8,6 +8,7 @@ import io.ashlar.chunkstore.journal.PageReader;
 import io.ashlar.chunkstore.rocks.db.Failure;
 import io.ashlar.chunkstore.rocks.db.Threads;
 import io.ashlar.common.BlockRange;
+import io.ashlar.common.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -31,6 +32,7 @@ public final class ReadThreads {
     private final DeviceQueue queue;
     private final ChunkReader chunks;
     private final Failure failure;
+    private final Clock clock;
     private final ReadProgress progress;
     private final List<Thread> threads = new ArrayList<>();
 
@@ -47,6 +49,7 @@ public final class ReadThreads {
         this.queue = queue;
         this.chunks = chunks;
         this.failure = failure;
+        this.clock = config.clock();
         boolean hasIoUring = PageReader.isIoUringAvailable();
         int count =
                 config.readerThreads() * (hasIoUring || isSeekBound ? 1 : BLOCKING_THREADS_FACTOR);
@@ -68,12 +71,12 @@ public final class ReadThreads {
                     reader.onProgress();
                     callbacks.flush();
                 };
-        try (PageReader pages = new PageReader(file, hasIoUring, afterCompletions)) {
+        try (PageReader pages = new PageReader(file, hasIoUring, clock, afterCompletions)) {
             ChunkReader.Scratch scratch = new ChunkReader.Scratch(pages, callbacks);
             List<List<PendingRead>> batch = new ArrayList<>();
             while (true) {
                 reader.onIdle();
-                queue.nextReads(batch, batchMax);
+                pages.allowPolling(queue.nextReads(batch, batchMax));
                 if (batch.isEmpty()) {
                     return;
                 }
