@@ -4549,6 +4549,8 @@ components:
       properties:
         extents: {type: array, items: {$ref: '#/components/schemas/Extent'}}
         next: {type: [integer, 'null'], format: int64, description: Offset for the next request; null at the end}
+        chunkBytes: {type: [integer, 'null'], description: For readerApis}
+        readerApis: {type: [array, 'null'], items: {type: string}, description: 'HOST:PORT of the node that reads each chunk from its own disks; the list repeats to the end of the volume. Any other node reads it over the network.'}
     BeginImport:
       x-ashlar-builder: true
       type: object

@@ -77,6 +77,15 @@ public final class NbdConnection implements AutoCloseable {
         }
     }
 
+    /**
+     * @param isZero whether the server knows that it is all zeros
+     */
+    public record Extent(long bytes, boolean isZero) {
+        public long zeroBytes() {
+            return isZero ? bytes : 0;
+        }
+    }
+
     private record Reply(int type, ByteBuffer payload) {}
 
     private record Chunk(int type, boolean isLast) {}
@@ -249,13 +258,14 @@ public final class NbdConnection implements AutoCloseable {
         }
     }
 
-    /** How many bytes from an offset on are known to be zeros, up to {@code length}. */
-    public long zeros(long offset, int length) throws IOException {
+    /** The extent that begins at an offset, up to {@code length}. */
+    public Extent extentAt(long offset, int length) throws IOException {
+        Extent extent = new Extent(length, false);
         if (!hasAllocationMap) {
-            return 0;
+            return extent;
         }
         send(CMD_BLOCK_STATUS, CMD_FLAG_REQ_ONE, offset, length);
-        long zeros = 0;
+
         Chunk chunk;
         do {
             chunk = nextChunk(offset);
@@ -263,11 +273,14 @@ public final class NbdConnection implements AutoCloseable {
                 throw new IOException("unexpected NBD reply");
             }
             ByteBuffer payload = payload();
-            if (chunk.type() == REPLY_TYPE_BLOCK_STATUS && (payload.getInt(8) & STATE_ZERO) != 0) {
-                zeros = Math.min(length, Integer.toUnsignedLong(payload.getInt(4)));
+            if (chunk.type() == REPLY_TYPE_BLOCK_STATUS) {
+                extent =
+                        new Extent(
+                                Math.min(length, Integer.toUnsignedLong(payload.getInt(4))),
+                                (payload.getInt(8) & STATE_ZERO) != 0);
             }
         } while (!chunk.isLast());
-        return zeros;
+        return extent;
     }
 
     /** Reads a reply's header, except for the length of a structured one. */

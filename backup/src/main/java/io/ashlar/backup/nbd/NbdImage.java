@@ -46,7 +46,9 @@ public final class NbdImage implements Image {
         long start = offset / ALIGNMENT * ALIGNMENT;
         long zeros =
                 call(connection ->
-                        connection.zeros(start, (int) Math.min(STATUS_BYTES, bytes - start)));
+                        connection
+                                .extentAt(start, (int) Math.min(STATUS_BYTES, bytes - start))
+                                .zeroBytes());
         return Math.max(offset, start + zeros);
     }
 

@@ -101,20 +101,19 @@ enum Feature {
         void measure(Subject data, Rig rig) {
             String url = rig.url(data.volume());
             Path copy = rig.file("copy.raw");
-            data.time(
-                    Row.HOST_READ,
-                    () ->
-                            rig.run(
-                                    "qemu-img",
-                                    "convert",
-                                    "-W",
-                                    "-f",
-                                    "raw",
-                                    "-O",
-                                    "raw",
-                                    url,
-                                    copy));
+            List<Object> convert =
+                    List.of("qemu-img", "convert", "-W", "-f", "raw", "-O", "raw", url, copy);
+            data.time(Row.HOST_READ, () -> rig.run(convert));
             data.verifyAndRemove(copy);
+            // QEMU leaves its copy in the page cache, whereas an export is durable.
+            data.time(
+                    Row.HOST_READ_FSYNC,
+                    () -> {
+                        Results.Client client = rig.run(convert);
+                        rig.run("sync", copy);
+                        return client;
+                    });
+            rig.remove(copy);
         }
     },
     EXPORT(READ) {

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 enum Row {
     HOST_WRITE("`qemu-img convert -W` to a LUN", null),
     HOST_READ("`qemu-img convert -W` from a LUN", null),
+    HOST_READ_FSYNC("the same, and `sync` of the copy", HOST_READ),
     RESTIC_BACKUP("`restic backup`", null),
     RESTIC_RESTORE("`restic restore`", null),
     IMPORT_RAW("`volume import`, raw", HOST_WRITE),

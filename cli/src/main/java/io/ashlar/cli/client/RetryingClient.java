@@ -13,7 +13,12 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A retrying client for long transfers. If a node is unreachable or has no leader, it tries the
@@ -34,6 +39,9 @@ public final class RetryingClient {
     /** The index of the node that replied last. */
     private final AtomicInteger preferred = new AtomicInteger();
 
+    /** The indexes of the nodes that have not answered a call. */
+    private final Set<Integer> failed = ConcurrentHashMap.newKeySet();
+
     public RetryingClient(ClusterClient client) {
         this.client = client;
         this.nodes = client.nodes();
@@ -44,22 +52,30 @@ public final class RetryingClient {
     }
 
     public <T> Reply<T> send(Call<T> call) {
-        return new Reply<>(call, ClusterClient.body(exchange(call, call.body() instanceof byte[])));
+        return new Reply<>(
+                call, ClusterClient.body(exchange(call, call.body() instanceof byte[], null)));
     }
 
     /** Sends the next calls to the node at this HOST:PORT, if that is one of the client's. */
     public void prefer(String address) {
-        for (int i = 0; i < nodes.size(); i++) {
-            if (nodes.get(i).getAuthority().equals(address)) {
-                preferred.set(i);
-            }
-        }
+        indexOf(address).ifPresent(preferred::set);
     }
 
-    /** Reads a piece of data and verifies its checksum; empty if it is all zeros. */
-    public Optional<Payload> read(Call<byte[]> call) {
+    private OptionalInt indexOf(@Nullable String address) {
+        return IntStream.range(0, nodes.size())
+                .filter(i -> nodes.get(i).getAuthority().equals(address) && !failed.contains(i))
+                .findFirst();
+    }
+
+    /**
+     * Reads a piece of data and verifies its checksum; empty if it is all zeros.
+     *
+     * @param address HOST:PORT of the node to try first, unless it has failed before or is not one
+     *     of the client's
+     */
+    public Optional<Payload> read(Call<byte[]> call, @Nullable String address) {
         for (int attempt = 1; ; attempt++) {
-            Response response = exchange(call, true);
+            Response response = exchange(call, true, attempt == 1 ? address : null);
             if (response.status() == STATUS_EMPTY) {
                 return Optional.empty();
             }
@@ -86,12 +102,13 @@ public final class RetryingClient {
         return HexFormat.of().toHexDigits(Crc32c.of(data, 0, data.length));
     }
 
-    private Response exchange(Call<?> call, boolean hasData) {
+    private Response exchange(Call<?> call, boolean hasData, @Nullable String address) {
         long begun = System.nanoTime();
         Response refused = null;
         for (int attempt = 0; ; attempt++) {
             int seen = preferred.get();
-            int chosen = Math.floorMod(seen, nodes.size());
+            int usual = Math.floorMod(seen, nodes.size());
+            int chosen = indexOf(address).orElse(usual);
             String problem;
             try {
                 URI node = nodes.get(chosen);
@@ -112,7 +129,10 @@ public final class RetryingClient {
                 throw CliException.unreachable(
                         "no node answers, the last was " + problem + "; start one, and --resume");
             }
-            preferred.compareAndSet(seen, seen + 1);
+            failed.add(chosen);
+            if (chosen == usual) {
+                preferred.compareAndSet(seen, seen + 1);
+            }
             if (attempt % nodes.size() == nodes.size() - 1) {
                 Waits.sleep(RETRY_DELAY);
             }

@@ -3,7 +3,6 @@ package io.ashlar.cli.client;
 import io.ashlar.api.Api;
 import io.ashlar.api.Call;
 import io.ashlar.api.Schemas;
-import java.util.Iterator;
 import java.util.Objects;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
@@ -36,20 +35,19 @@ public record SnapshotName(String volume, String name) {
     }
 
     /**
-     * The allocated or changed extents. The first page is fetched at once, the others on demand.
+     * The pages of allocated or changed extents. The first is fetched at once, the others on
+     * demand.
      *
      * @param from the base snapshot; null for all allocated extents
      * @param offset where to start, in bytes
      */
-    public Iterator<Schemas.Extent> extents(
+    public Stream<Schemas.Extents> extents(
             RetryingClient client, @Nullable String from, long offset) {
         LongFunction<Schemas.Extents> fetch =
                 at -> client.call(Api.listExtents(volume, name, from, at, null));
         return Stream.iterate(
-                        fetch.apply(offset),
-                        Objects::nonNull,
-                        page -> page.next() == null ? null : fetch.apply(page.next()))
-                .flatMap(page -> page.extents().stream())
-                .iterator();
+                fetch.apply(offset),
+                Objects::nonNull,
+                page -> page.next() == null ? null : fetch.apply(page.next()));
     }
 }

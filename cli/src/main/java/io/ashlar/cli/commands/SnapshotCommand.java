@@ -157,7 +157,12 @@ public final class SnapshotCommand {
                             description = "The newer snapshot.")
                     String to) {
         var client = new RetryingClient(connection.client());
-        ExtentText.print(connection, new SnapshotName(volume, to).extents(client, from, 0));
+        ExtentText.print(
+                connection,
+                new SnapshotName(volume, to)
+                        .extents(client, from, 0)
+                        .flatMap(page -> page.extents().stream())
+                        .iterator());
     }
 
     @Command(name = "rename", description = "Rename a snapshot.")

@@ -12,6 +12,7 @@ import io.ashlar.common.data.Payload;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Copies a snapshot's data to a sink in order, with several reads in flight. */
 final class SnapshotReader {
     private static final int PIECE_BYTES = Sizes.PAYLOAD_BYTES_MAX;
-    private static final int PIECES = 8;
+    private static final int PIECES = 12;
 
     /** The shortest run of zero blocks that is passed on as zeros instead of data. */
     private static final int ZEROS_MIN = 16;
@@ -34,6 +35,8 @@ final class SnapshotReader {
     private final SnapshotName snapshot;
     private final ExportSink sink;
     private final Progress progress;
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final Deque<Piece> ahead = new ArrayDeque<>();
 
     /** Lets a node write one audit entry for all reads. */
     private final String export = UUID.randomUUID().toString();
@@ -51,22 +54,12 @@ final class SnapshotReader {
      * @param offset where to start
      */
     void run(@Nullable String from, long offset) throws IOException {
-        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         try {
-            Deque<Piece> ahead = new ArrayDeque<>();
-            var extents = snapshot.extents(client, from, offset);
-            while (extents.hasNext()) {
-                Schemas.Extent extent = extents.next();
-                boolean isZero = extent.kind().equals("zero");
-                long end = extent.offset() + extent.length();
-                for (long at = extent.offset(); at < end; ) {
-                    long next = isZero ? end : Math.min(end, (at / PIECE_BYTES + 1) * PIECE_BYTES);
-                    ahead.add(
-                            new Piece(at, next - at, threads.submit(read(at, next - at, isZero))));
-                    if (ahead.size() >= PIECES) {
-                        take(ahead.remove());
-                    }
-                    at = next;
+            var pages = snapshot.extents(client, from, offset).iterator();
+            while (pages.hasNext()) {
+                Schemas.Extents page = pages.next();
+                for (Schemas.Extent extent : page.extents()) {
+                    request(page, extent);
                 }
             }
             while (!ahead.isEmpty()) {
@@ -78,14 +71,33 @@ final class SnapshotReader {
         }
     }
 
-    private Callable<Optional<Payload>> read(long offset, long length, boolean isZero) {
-        String volume = snapshot.volume();
-        return isZero
-                ? Optional::empty
-                : () ->
-                        client.read(
-                                Api.readSnapshot(
-                                        volume, snapshot.name(), offset, (int) length, export));
+    private void request(Schemas.Extents page, Schemas.Extent extent) throws IOException {
+        boolean isZero = extent.kind().equals("zero");
+        long end = extent.offset() + extent.length();
+        for (long at = extent.offset(); at < end; ) {
+            long next = isZero ? end : Math.min(end, (at / PIECE_BYTES + 1) * PIECE_BYTES);
+            Callable<Optional<Payload>> read =
+                    isZero ? Optional::empty : read(page, at, (int) (next - at));
+            ahead.add(new Piece(at, next - at, threads.submit(read)));
+            if (ahead.size() >= PIECES) {
+                take(ahead.remove());
+            }
+            at = next;
+        }
+    }
+
+    private Callable<Optional<Payload>> read(Schemas.Extents page, long offset, int length) {
+        List<String> readers = page.readerApis();
+        Integer chunkBytes = page.chunkBytes();
+        String reader =
+                readers == null || chunkBytes == null
+                        ? null
+                        : readers.get((int) (offset / chunkBytes % readers.size()));
+        return () ->
+                client.read(
+                        Api.readSnapshot(
+                                snapshot.volume(), snapshot.name(), offset, length, export),
+                        reader);
     }
 
     private void take(Piece piece) throws IOException {

@@ -25,6 +25,9 @@ final class QemuDisk extends InputStream {
     private final RawSource.Verifier atEnd;
     private long position;
 
+    /** The end of the last extent of data that the server has reported. */
+    private long dataEnd;
+
     private QemuDisk(
             Path image, Process server, NbdConnection connection, RawSource.Verifier atEnd) {
         this.atEnd = atEnd;
@@ -78,13 +81,13 @@ final class QemuDisk extends InputStream {
     /** Skips whole blocks that the image declares as zeros, and returns how many bytes. */
     long skipZeros() throws IOException {
         int asked = (int) Math.min(STATUS_BYTES, connection.bytes() - position);
+        if (asked == 0 || position < dataEnd) {
+            return 0;
+        }
         try {
-            return asked == 0
-                    ? 0
-                    : skip(
-                            connection.zeros(position, asked)
-                                    / Sizes.BLOCK_BYTES
-                                    * Sizes.BLOCK_BYTES);
+            NbdConnection.Extent extent = connection.extentAt(position, asked);
+            dataEnd = extent.isZero() ? position : position + extent.bytes();
+            return skip(extent.zeroBytes() / Sizes.BLOCK_BYTES * Sizes.BLOCK_BYTES);
         } catch (NbdConnection.ReadException _) {
             throw undecodable();
         }

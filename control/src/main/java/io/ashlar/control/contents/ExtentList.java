@@ -71,6 +71,7 @@ final class ExtentList {
      * @param looked the offset up to which the volume was scanned
      */
     Schemas.Extents page(long looked) {
-        return new Schemas.Extents(extents, next != null ? next : looked < end ? looked : null);
+        return new Schemas.Extents(
+                extents, next != null ? next : looked < end ? looked : null, null, null);
     }
 }

@@ -27,11 +27,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,7 +107,27 @@ public record SnapshotContents(
         Found found = find(state, volume, name);
 
         Found base = from == null ? null : base(state, found.volume(), from);
-        return extents(state, found, base, Lookup.offset(offset, found.bytes()), limit);
+        Schemas.Extents page =
+                extents(state, found, base, Lookup.offset(offset, found.bytes()), limit);
+        return new Schemas.Extents(
+                page.extents(),
+                page.next(),
+                found.volume().chunkBytes(),
+                primaryApis(state, found.volume()));
+    }
+
+    /** The API address of each chunk's primary, until the placement groups repeat. */
+    private static List<String> primaryApis(ControlState state, VolumeRecord volume) {
+        Pool pool = Objects.requireNonNull(state.pools().get(volume.pool()));
+        return IntStream.range(0, pool.pgCount())
+                .mapToObj(chunk ->
+                        Optional.ofNullable(
+                                        state.placementGroups()
+                                                .get(volume.placementGroup(chunk, pool)))
+                                .map(group -> state.nodes().get(group.primary()))
+                                .map(node -> node.addresses().api())
+                                .orElse(""))
+                .toList();
     }
 
     /**
@@ -268,7 +290,7 @@ public record SnapshotContents(
     private Page scan(ControlState state, Found found, long offset, Query question) {
         VolumeRecord volume = found.volume();
         int chunkBytes = volume.chunkBytes();
-        Pool pool = java.util.Objects.requireNonNull(state.pools().get(volume.pool()));
+        Pool pool = Objects.requireNonNull(state.pools().get(volume.pool()));
         int groups = pool.pgCount();
         long first = offset / chunkBytes;
         long end = Math.ceilDiv(found.bytes(), chunkBytes);
@@ -355,7 +377,7 @@ public record SnapshotContents(
 
     private Piece read(ControlState state, Found found, long offset, int length) {
         VolumeRecord volume = found.volume();
-        Pool pool = java.util.Objects.requireNonNull(state.pools().get(volume.pool()));
+        Pool pool = Objects.requireNonNull(state.pools().get(volume.pool()));
         List<PgRequest> asked = new ArrayList<>();
         for (long at = offset; at < offset + length; ) {
             long chunk = at / volume.chunkBytes();

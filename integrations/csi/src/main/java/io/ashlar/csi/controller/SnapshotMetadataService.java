@@ -65,7 +65,7 @@ public record SnapshotMetadataService(Cluster cluster) implements BindableServic
         for (Long offset = start - start % Sizes.BLOCK_BYTES; offset != null; ) {
             Schemas.Extents page =
                     offset == bytes
-                            ? new Schemas.Extents(List.of(), null)
+                            ? new Schemas.Extents(List.of(), null, null, null)
                             : cluster.extents(id, base, offset, limit);
             offset = page.next();
             var response =
