@@ -9,7 +9,6 @@ import io.ashlar.cli.bench.BenchCommand;
 import io.ashlar.cli.check.CheckCommand;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.client.SnapshotName;
-import io.ashlar.cli.commands.ApiCommand;
 import io.ashlar.cli.commands.ClusterCommand;
 import io.ashlar.cli.commands.DeviceCommand;
 import io.ashlar.cli.commands.HealthCommand;
@@ -30,14 +29,13 @@ import io.ashlar.cli.commands.TokenCommand;
 import io.ashlar.cli.commands.TopCommand;
 import io.ashlar.cli.commands.UpgradeCommand;
 import io.ashlar.cli.commands.VolumeCommand;
-import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.dev.DevCommand;
 import io.ashlar.cli.mirror.MirrorCommand;
+import io.ashlar.cli.request.ApiCommand;
 import io.ashlar.cli.space.UsageFigures;
 import io.ashlar.cli.text.AuditText;
 import io.ashlar.cli.text.StatusText;
 import io.ashlar.common.version.SoftwareVersion;
-import io.ashlar.security.CredentialException;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.List;
@@ -69,7 +67,8 @@ import picocli.CommandLine.Spec;
             "  0  success",
             "  1  failure; the reason is on standard error",
             "  2  invalid command line",
-            "  3  no node responds"
+            "  3  no node responds",
+            "With -o json, the last line of standard error is a JSON object with the error's code, message and remedy."
         },
         addMethodSubcommands = false)
 public final class Main implements Runnable {
@@ -152,38 +151,11 @@ public final class Main implements Runnable {
         }
         line.setCaseInsensitiveEnumValuesAllowed(true)
                 .registerConverter(SnapshotName.class, new SnapshotName.Converter())
-                .setExecutionExceptionHandler(Main::onException)
-                .setParameterExceptionHandler(Main::onWrongUsage);
+                .setExecutionExceptionHandler(Errors::onException)
+                .setParameterExceptionHandler(Errors::onWrongUsage);
         Examples.addTo(line);
         Help.addTo(line);
         return line;
-    }
-
-    private static int onException(
-            Exception exception, CommandLine command, CommandLine.ParseResult result) {
-        PrintWriter err = command.getErr();
-        if (exception instanceof CliException expected) {
-            err.println("ashlar: " + expected.getMessage());
-            return expected.exitCode();
-        }
-        if (exception instanceof CredentialException unusable) {
-            err.println("ashlar: " + unusable.getMessage());
-            return CliException.EXIT_FAILED;
-        }
-        if (exception instanceof ParameterException wrong) {
-            return onWrongUsage(wrong, new String[0]);
-        }
-        err.println("ashlar: this is a bug; please report it with what follows");
-        exception.printStackTrace(err);
-        return CliException.EXIT_FAILED;
-    }
-
-    private static int onWrongUsage(ParameterException exception, String[] arguments) {
-        CommandLine command = exception.getCommandLine();
-        PrintWriter err = command.getErr();
-        err.println("ashlar: " + Help.reason(exception));
-        err.println("Try '" + command.getCommandSpec().qualifiedName() + " --help' for usage.");
-        return command.getCommandSpec().exitCodeOnInvalidInput();
     }
 
     @Override

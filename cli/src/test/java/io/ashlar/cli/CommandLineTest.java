@@ -6,8 +6,8 @@ import com.sun.net.httpserver.HttpServer;
 import io.ashlar.api.ClientJson;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.commands.ApiBatch;
 import io.ashlar.cli.commands.TopCommand;
+import io.ashlar.cli.request.ApiBatch;
 import io.ashlar.cli.text.Progress;
 import io.ashlar.cli.text.StatusText;
 import io.ashlar.cli.text.Terminal;
@@ -411,7 +411,7 @@ class CommandLineTest {
         assertThat(ashlar("volume", "list", "--api", api)).isZero();
         assertThat(out.toString().lines())
                 .containsExactly(
-                        "VOLUME  SIZE   DATA   SNAPSHOTS  HEALTH   OWNER   POOL     CHUNKS  ATTACHED BY",
+                        "VOLUME  SIZE   DATA   SNAPSHOTS  HEALTH   OWNER   POOL     CHUNKS  MAPPED TO",
                         "demo    1 GiB  4 KiB  1 MiB      healthy  node 2  default  256     any host, LUN 1");
     }
 

@@ -8,8 +8,10 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
@@ -225,5 +227,52 @@ class SetupTest {
                 .endsWith("--config", "/etc/ashlar/node.yaml");
         assertThat(run(List.of("node", "run", "--dry-run", "--heap", "3")).errors())
                 .contains("such as 768m");
+    }
+
+    private Result dryRun(String... options) {
+        List<String> words =
+                new ArrayList<>(
+                        List.of(
+                                "node",
+                                "run",
+                                "--dry-run",
+                                "--config",
+                                machine(1).resolve("etc/node.yaml").toString()));
+        words.addAll(List.of(options));
+        return run(words);
+    }
+
+    /** Protects who checks a change before a restart. */
+    @Test
+    void aDryRunOfTheNodeRefusesWhatItsStartWould() throws IOException {
+        assertThat(dryRun().exitCode()).as("no configuration").isEqualTo(2);
+        setUp(1, "cluster", "init", "--voters", VOTERS);
+        assertThat(dryRun().errors()).doesNotContain("would not start");
+        assertThat(machine(1).resolve("metadata/lock")).doesNotExist();
+        assertThat(machine(1).resolve("disk")).isEmptyDirectory();
+
+        assertThat(dryRun("--jvm-option=-XX:+NoSuch").errors()).contains("Unrecognized VM option");
+        assertThat(dryRun("--heap", "999999g").errors()).contains("more than this machine's");
+        try (var _ = new ServerSocket(3260 + OFFSET, 1, InetAddress.ofLiteral(NETWORK + 1))) {
+            assertThat(dryRun().errors()).contains("the port is in use");
+            try (var lock =
+                            FileChannel.open(
+                                    Files.createFile(machine(1).resolve("metadata/lock")),
+                                    StandardOpenOption.WRITE);
+                    var _ = lock.lock()) {
+                assertThat(dryRun().exitCode()).as("the node is running").isZero();
+            }
+        }
+        Files.delete(machine(1).resolve("etc/tls/node.key"));
+        Result keyless = dryRun();
+        assertThat(keyless.errors()).contains("node.key cannot be used");
+        assertThat(keyless.exitCode()).isEqualTo(1);
+    }
+
+    @Test
+    void aDryRunOfTheSetUpRefusesAPlaceThatItCannotWrite() throws IOException {
+        Files.createFile(Files.createDirectories(machine(1)).resolve("etc"));
+        assertThat(setUp(1, "cluster", "init", "--voters", VOTERS, "--dry-run").errors())
+                .contains("is not a directory");
     }
 }

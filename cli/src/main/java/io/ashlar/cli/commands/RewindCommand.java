@@ -64,11 +64,11 @@ final class RewindCommand implements Runnable {
                 done ->
                         "volume "
                                 + name
-                                + " shows "
+                                + " is rolled back to snapshot "
                                 + done.snapshot()
                                 + " of "
                                 + done.created()
-                                + " again; snapshot "
+                                + "; snapshot "
                                 + done.kept()
                                 + " keeps its previous contents\n");
     }

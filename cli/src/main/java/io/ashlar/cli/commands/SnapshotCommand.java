@@ -309,11 +309,11 @@ public final class SnapshotCommand {
                 snapshot ->
                         "volume "
                                 + which.volume()
-                                + " shows "
+                                + " is rolled back to snapshot "
                                 + which.name()
                                 + (discard
-                                        ? " again\n"
-                                        : " again; snapshot "
+                                        ? "\n"
+                                        : "; snapshot "
                                                 + snapshot.name()
                                                 + " keeps its previous contents\n"));
     }

@@ -9,7 +9,6 @@ import io.ashlar.cli.client.ConfirmingConnection;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.client.ReducingConnection;
 import io.ashlar.cli.client.Reply;
-import io.ashlar.cli.client.SnapshotName;
 import io.ashlar.cli.client.StaleViewOption;
 import io.ashlar.cli.export.ExportCommand;
 import io.ashlar.cli.libvirt.LibvirtOptions;
@@ -29,7 +28,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.TypeConversionException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -38,6 +36,7 @@ import tools.jackson.databind.node.ObjectNode;
         name = "volume",
         description = "Create, clone, list, show, label, resize, delete, restore and map volumes.",
         subcommands = {
+            CloneCommand.class,
             RewindCommand.class,
             ExportCommand.class,
             ImportCommand.class,
@@ -128,7 +127,7 @@ public final class VolumeCommand {
     }
 
     /** The LUN of a new volume, or how to map it. */
-    private static String seenBy(Schemas.Volume made) {
+    static String seenBy(Schemas.Volume made) {
         Integer lun = made.anyHostLun();
         return lun == null
                 ? "; 'ashlar volume map' maps it to hosts\n"
@@ -136,72 +135,11 @@ public final class VolumeCommand {
     }
 
     @Command(
-            name = "clone",
-            description = {
-                "Create a volume as a clone of a snapshot, or of a volume as it is now.",
-                "The clone is writable immediately, and shares unmodified data with its source."
-            })
-    void clone(
-            @Mixin Connection connection,
-            @Parameters(paramLabel = "VOLUME[@SNAPSHOT]", description = "The source.") String which,
-            @Parameters(paramLabel = "NAME", description = "Its name.") String name,
-            @Option(names = "--any-host", description = "Map it to every host.") boolean anyHost,
-            @Option(
-                            names = "--lun",
-                            paramLabel = "LUN",
-                            description =
-                                    "With --any-host: its LUN; default: the lowest free one for which no host may have a stale device.")
-                    @Nullable Integer lun,
-            @Option(
-                            names = "--flatten",
-                            description =
-                                    "Also start a job that copies the shared data; see 'ashlar"
-                                            + " volume flatten'.")
-                    boolean flatten,
-            @Option(
-                            names = {"-s", "--size"},
-                            paramLabel = "SIZE",
-                            description = "Its size; default: that of the source.")
-                    @Nullable String size,
-            @Mixin LabelOptions labels,
-            @Mixin StaleViewOption staleViews) {
-        if (lun != null && !anyHost) {
-            throw connection.usage("--lun requires --any-host; or use 'ashlar volume map'");
-        }
-        var request =
-                new Schemas.CloneVolume(
-                        name,
-                        anyHost,
-                        lun,
-                        size,
-                        null,
-                        labels.labels(connection),
-                        labels.existOk());
-        var reply = connection.send(staleViews.applyTo(cloning(connection, which, request)));
-        if (flatten) {
-            connection.send(Api.startJob(flattened(name)));
-        }
-        print(connection, reply, made -> "volume " + name + " shows " + which + seenBy(made));
-    }
-
-    private static Call<Schemas.Volume> cloning(
-            Connection connection, String source, Schemas.CloneVolume request) {
-        if (!source.contains("@")) {
-            return Api.cloneVolumeDirectly(source, request);
-        }
-        try {
-            SnapshotName snapshot = new SnapshotName.Converter().convert(source);
-            return Api.cloneVolume(snapshot.volume(), snapshot.name(), request);
-        } catch (TypeConversionException e) {
-            throw connection.usage(String.valueOf(e.getMessage()));
-        }
-    }
-
-    @Command(
             name = "flatten",
             description = {
                 "Copy the data that a clone shares with a snapshot, to make it independent.",
-                "Hosts keep running. The clone's existing snapshots still depend on its source."
+                "A job fills the clone from its source while hosts keep running. The clone's existing snapshots still depend on the source.",
+                "To delete the source, no flatten is needed: use 'ashlar volume delete --defer'."
             })
     void flatten(
             @Mixin Connection connection,
@@ -209,7 +147,7 @@ public final class VolumeCommand {
         JobCommand.start(connection, flattened(name));
     }
 
-    private static Schemas.StartJob flattened(String name) {
+    static Schemas.StartJob flattened(String name) {
         return new Schemas.StartJob("FLATTEN", null, name, null, null);
     }
 
@@ -662,19 +600,10 @@ public final class VolumeCommand {
                     @Nullable Integer lun,
             @Mixin MappingOptions options,
             @Mixin StaleViewOption staleViews) {
-        String viewer = viewer(connection, host, group, anyHost);
-        var request = options.request(lun);
-        Call<?> call =
-                host != null
-                        ? Api.mapVolume(host, name, request)
-                        : group != null
-                                ? Api.mapVolumeToGroup(group, name, request)
-                                : Api.mapVolumeToEveryHost(name, request);
-        JsonNode mapping = connection.send(staleViews.applyTo(call)).json();
-        String sees = group != null ? " see " : " sees ";
-        connection.print(
-                mapping,
-                () -> viewer + sees + name + " as LUN " + mapping.path("lun").asInt(0) + "\n");
+        var target = MappingTarget.of(connection, host, group, anyHost);
+        JsonNode mapping =
+                connection.send(staleViews.applyTo(target.map(name, options.request(lun)))).json();
+        connection.print(mapping, () -> target.sees(name, mapping) + "\n");
     }
 
     @Command(
@@ -698,24 +627,10 @@ public final class VolumeCommand {
                             description = "Every host, if the volume is mapped to every host.")
                     boolean anyHost,
             @Mixin StaleViewOption staleViews) {
-        String viewer = viewer(connection, host, group, anyHost);
+        var target = MappingTarget.of(connection, host, group, anyHost);
         connection.change(
-                Action.of("take volume " + name + " away from " + viewer),
-                staleViews.applyTo(
-                        host != null
-                                ? Api.unmapVolume(host, name)
-                                : group != null
-                                        ? Api.unmapVolumeFromGroup(group, name)
-                                        : Api.unmapVolumeFromEveryHost(name)),
-                viewer + (group != null ? " do" : " does") + " not see " + name + " any more\n");
-    }
-
-    /** Names the host or hosts of a mapping. */
-    private static String viewer(
-            Connection connection, @Nullable String host, @Nullable String group, boolean anyHost) {
-        if ((host != null ? 1 : 0) + (group != null ? 1 : 0) + (anyHost ? 1 : 0) != 1) {
-            throw connection.usage("give a host, --group GROUP, or --any-host");
-        }
-        return anyHost ? "every host" : host != null ? "host " + host : "the hosts of " + group;
+                Action.of("take volume " + name + " away from " + target),
+                staleViews.applyTo(target.unmap(name)),
+                target + (group != null ? " do" : " does") + " not see " + name + " any more\n");
     }
 }

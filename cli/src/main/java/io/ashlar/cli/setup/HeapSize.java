@@ -40,8 +40,13 @@ public record HeapSize(long wantedBytes, long bytes) {
                 // The node reports a directory that it cannot use, and needs no heap for it.
             }
         }
-        var system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-        return of(diskBytes, system.getTotalMemorySize());
+        return of(diskBytes, memoryBytes());
+    }
+
+    /** Of this machine, or of the control group that limits this process. */
+    static long memoryBytes() {
+        return ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean())
+                .getTotalMemorySize();
     }
 
     /** In the syntax of {@code -Xmx}. */

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Command lines that start the node's classes on this process's Java runtime and class path. */
@@ -37,6 +38,11 @@ public final class NodeJvm {
                     "-XX:InitialTenuringThreshold=1",
                     "-XX:MaxTenuringThreshold=2");
 
+    /** Options that open ports or write files, which a running node may be using. */
+    private static final Pattern TOOLING =
+            Pattern.compile(
+                    "^-(agent|javaagent|Xlog|XX:StartFlightRecording|Dcom\\.sun\\.management)");
+
     private NodeJvm() {}
 
     /**
@@ -55,6 +61,29 @@ public final class NodeJvm {
      * @param options further JVM options; they override the usual ones
      */
     public static List<String> node(Path configuration, String heap, List<String> options) {
+        return java(
+                nodeOptions(heap, options),
+                "io.ashlar.node.Main",
+                "--config",
+                configuration.toString());
+    }
+
+    /**
+     * The command line that checks whether {@link #node} would start. It takes little memory.
+     *
+     * @param configuration empty to check only the JVM's options
+     */
+    static List<String> startCheck(
+            Optional<Path> configuration, String heap, List<String> options) {
+        List<String> all = nodeOptions(heap, options);
+        all.removeIf(TOOLING.asPredicate());
+        all.addAll(List.of("-Xms0", "-XX:-AlwaysPreTouch", "-Xlog:pagesize=off"));
+        List<String> line = java(all, "io.ashlar.node.startup.StartCheck");
+        configuration.ifPresent(file -> line.add(file.toString()));
+        return line;
+    }
+
+    private static List<String> nodeOptions(String heap, List<String> options) {
         List<String> all = new ArrayList<>();
         // Touching the heap page by page made collections ten times as long for the first minute.
         all.add("-Xms" + heap);
@@ -79,7 +108,7 @@ public final class NodeJvm {
         all.add("--enable-native-access=ALL-UNNAMED");
         all.add("--sun-misc-unsafe-memory-access=allow"); // for the Netty inside Ratis
         all.addAll(options);
-        return java(all, "io.ashlar.node.Main", "--config", configuration.toString());
+        return all;
     }
 
     /**
@@ -97,7 +126,7 @@ public final class NodeJvm {
     }
 
     /** Parses a number with the suffix m or g. */
-    private static long bytes(String heap) {
+    static long bytes(String heap) {
         int last = heap.length() - 1;
         long number = Long.parseLong(heap, 0, last, 10);
         return Character.toLowerCase(heap.charAt(last)) == 'g' ? number << 30 : number << 20;

@@ -4,7 +4,6 @@ import io.ashlar.cli.client.NodeFile;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Invocation;
 import io.ashlar.cli.common.NodePort;
-import io.ashlar.cli.common.Waits;
 import io.ashlar.common.Reason;
 import io.ashlar.common.files.DurableFile;
 import io.ashlar.common.preflight.Finding;
@@ -18,7 +17,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,9 +35,6 @@ final class NodeSetup {
     private static final String KEY_FILE = "cluster.keys";
     private static final String SERVICE_USER = "ashlar";
     private static final Path UNIT = Path.of("/lib/systemd/system/ashlar.service");
-
-    /** More than the check itself waits for a disk. */
-    private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(2);
 
     /** In the metadata directory; see docs/install.md, "Bootstrap". */
     private static final String BOOTSTRAP_MARKER = "bootstrap";
@@ -111,10 +106,10 @@ final class NodeSetup {
         String text = text(membership) + "security: " + security(isSecure) + "\n";
         try {
             check(text);
+            checkWritable(isSecure);
             if (options.isDryRun) {
                 invocation.write(text);
             } else {
-                checkWritable(isSecure);
                 write(text, membership, keys);
             }
         } catch (IOException e) {
@@ -239,33 +234,12 @@ final class NodeSetup {
 
     /** Returns its warnings. */
     private List<String> runCheck(Path draft) throws IOException {
-        Path output = Files.createTempFile("ashlar-node", ".txt");
-        try {
-            Process check =
-                    new ProcessBuilder(NodeJvm.check(draft, rejoin.isPresent()))
-                            .redirectErrorStream(true)
-                            .redirectOutput(output.toFile())
-                            .start();
-            boolean hasEnded = check.waitFor(CHECK_TIMEOUT);
-            check.destroyForcibly();
-            String findings =
-                    new String(Files.readAllBytes(output), StandardCharsets.UTF_8)
-                            .replace(draft + ": ", "");
-            if (!hasEnded) {
-                throw CliException.failed(
-                        findings
-                                + "the checks did not end within %s s; look for a hung disk with 'ashlar check'"
-                                        .formatted(CHECK_TIMEOUT.toSeconds()));
-            }
-            if (check.exitValue() != 0) {
-                throw CliException.failed(findings.strip());
-            }
-            return findings.lines().toList();
-        } catch (InterruptedException _) {
-            throw Waits.interrupted();
-        } finally {
-            Files.delete(output);
+        CheckProcess check = CheckProcess.run(NodeJvm.check(draft, rejoin.isPresent()));
+        String findings = check.output().replace(draft + ": ", "");
+        if (check.exitCode() != 0) {
+            throw CliException.failed(findings.strip());
         }
+        return findings.lines().toList();
     }
 
     private void checkServiceAccess() {

@@ -87,6 +87,7 @@ public final class RejoinCommand implements Runnable {
         PrintWriter out = invocation.out();
         try {
             refuseIfRunning(node, metadata.resolve("lock"));
+            WriteCheck.check(List.of(metadata.resolve(MARKER)));
             if (options.isDryRun) {
                 out.printf(
                         "nothing was changed; node %s would rejoin at its next start%n",

@@ -22,6 +22,10 @@ public final class JobText {
         if (job.pool() != null) {
             return "move of volume " + job.volume() + " to pool " + job.pool();
         }
+        if (job.kind().equals("FLATTEN")) {
+            // Also the job of a restore or a live import.
+            return "fill of volume " + job.volume() + " from its source";
+        }
         if (job.deep() == null) {
             return job.volume() == null ? kind : kind + " of volume " + job.volume();
         }

@@ -261,23 +261,29 @@ public final class StatusText {
     public static String left(Schemas.Node node) {
         Fields text = new Fields(13);
         int coming = node.planned() + node.leaving() - node.replicas();
-        text.format("to come", "%s groups", coming > 0 ? coming : null);
+        text.format(
+                "to sync",
+                "%s replicas, which are missing or out of date on this node",
+                coming > 0 ? coming : null);
         boolean hasFragments = Boolean.TRUE.equals(node.fragments());
         boolean isEmpty = node.replicas() + node.planned() + node.volumes() == 0 && !hasFragments;
         if (!node.adminState().equals("DRAINING")) {
-            text.format("to go", "%s groups", node.leaving() > 0 ? node.leaving() : null);
+            text.format(
+                    "to move",
+                    "%s replicas, to other nodes",
+                    node.leaving() > 0 ? node.leaving() : null);
         } else if (isEmpty && node.voter()) {
             String advice = node.up() ? "keep it running" : "wait";
-            text.add("to go", "its Raft vote; " + advice + " until the vote has moved");
+            text.add("to move", "its Raft vote; " + advice + " until the vote has moved");
         } else if (isEmpty) {
-            text.add("to go", "nothing: it is empty, and can be stopped and removed");
+            text.add("to move", "nothing: it is empty, and can be stopped and removed");
         } else {
             String rest =
                     (hasFragments ? "fragments, " : "")
                             + size(sum(node, Schemas.Device::usedBytes));
             text.format(
-                    "to go",
-                    "%s groups, %s volumes, %s still on its devices",
+                    "to move",
+                    "%s replicas, %s volumes, %s still on its devices",
                     node.replicas(),
                     node.volumes(),
                     rest);
@@ -333,16 +339,16 @@ public final class StatusText {
                 .column("OWNER", volume -> "node " + volume.owner())
                 .column("POOL", Schemas.Volume::pool)
                 .column("CHUNKS", Schemas.Volume::chunks)
-                .column("ATTACHED BY", StatusText::attachedBy)
+                .column("MAPPED TO", StatusText::mappedTo)
                 .render();
     }
 
-    private static String attachedBy(Schemas.Volume volume) {
+    private static String mappedTo(Schemas.Volume volume) {
         if (volume.anyHostLun() != null) {
             return "any host, LUN " + volume.anyHostLun() + mode(volume.anyHostReadOnly(), null);
         }
         int hosts = volume.mappings().size();
-        return hosts == 0 ? "nobody" : hosts + (hosts == 1 ? " host" : " hosts");
+        return hosts == 0 ? "no host" : hosts + (hosts == 1 ? " host" : " hosts");
     }
 
     /**
@@ -368,7 +374,7 @@ public final class StatusText {
         text.add("pool", volume.pool());
         text.add("health", word(volume.health()));
         text.format("owner", "node %s, access epoch %s", volume.owner(), volume.accessEpoch());
-        text.add("attached by", attachedBy(volume));
+        text.add("mapped to", mappedTo(volume));
         text.add("labels", VolumeText.labels(volume.labels()));
         text.add("encrypted", Boolean.TRUE.equals(volume.encrypted()) ? "yes" : null);
         text.format("durability", "%s, on the disks after a flush", volume.durability());

@@ -87,7 +87,7 @@ record ImportTarget(
     Import.Result finish(Schemas.FinishImport request, String name, String summary) {
         return new Import.Result(
                 client.send(Api.finishImport(volume, request)).json(),
-                "volume %s has what %s brought: %s%n".formatted(volume, name, summary));
+                "volume %s imported from %s: %s%n".formatted(volume, name, summary));
     }
 
     void cancel() {

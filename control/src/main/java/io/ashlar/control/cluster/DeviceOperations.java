@@ -82,19 +82,27 @@ public record DeviceOperations(
                         state,
                         "device " + found.directory() + " " + what,
                         Boolean.TRUE.equals(request.force())));
-        if (ChangeRequest.isCurrentDryRun()) {
-            return Optional.empty(); // the new device has no id yet
-        }
         try {
+            if (ChangeRequest.isCurrentDryRun()) {
+                localDevices.checkReplace(id, loss.isPresent());
+                return Optional.empty(); // the new device has no id yet
+            }
             return Optional.of(
                     new Schemas.DeviceReplaced(
                             id.value(), localDevices.replace(id, loss.isPresent()).value()));
         } catch (DeviceException e) {
             String message = String.valueOf(e.getMessage());
+            // A dry run before the disk is swapped asks whether its data is still needed.
+            String prefix =
+                    ChangeRequest.isCurrentDryRun()
+                                    && loss.isEmpty()
+                                    && found.foreignVolumes().isEmpty()
+                            ? "the cluster does not need the device's data, but "
+                            : "";
             int semicolon = message.lastIndexOf("; ");
             throw ControlException.conflict(
                     "device",
-                    semicolon < 0 ? message : message.substring(0, semicolon),
+                    prefix + (semicolon < 0 ? message : message.substring(0, semicolon)),
                     semicolon < 0 ? "look at the node's log" : message.substring(semicolon + 2));
         }
     }

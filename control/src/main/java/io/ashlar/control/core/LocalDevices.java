@@ -27,6 +27,13 @@ public interface LocalDevices {
      */
     DeviceId replace(DeviceId failed, boolean mayBeLastCopy);
 
+    /**
+     * Makes the checks of {@link #replace} on the device's directory, and changes nothing.
+     *
+     * @throws io.ashlar.chunkstore.DeviceException as that would
+     */
+    default void checkReplace(DeviceId failed, boolean mayBeLastCopy) {}
+
     /** The usage in percent at which a device counts as nearly full. */
     int nearlyFullPercent();
 

@@ -47,6 +47,9 @@ public final class LoggedEvents extends UnsynchronizedAppenderBase<ILoggingEvent
     @Override
     protected void append(ILoggingEvent event) {
         List<Marker> markers = event.getMarkerList();
+        if (markers != null && markers.contains(LogMarkers.MULTILINE)) {
+            return; // the details of an error that was logged before
+        }
         HealthCode code = markers == null ? null : CODES.get(markers.getFirst());
         if (code != null) {
             count(code, event.getFormattedMessage());
@@ -80,13 +83,24 @@ public final class LoggedEvents extends UnsynchronizedAppenderBase<ILoggingEvent
                         Redaction.apply(series.lastMessage.lines().findFirst().orElse("")));
         return code.about(
                 Subjects.node(node.value()),
-                "node %s logged %s such events, the last %s min ago: %s"
+                "node %s logged %s %s%s %s min ago: %s"
                         .formatted(
                                 node.value(),
                                 series.count,
+                                noun(code),
+                                series.count == 1 ? "," : "s, the last",
                                 Duration.ofNanos(clock.nanos() - series.lastNanos).toMinutes(),
                                 line.substring(0, Math.min(line.length(), MESSAGE_CHARACTERS_MAX))),
                 remedy(code));
+    }
+
+    private static String noun(HealthCode code) {
+        return switch (code) {
+            case READS_FAILED -> "read error";
+            case CORRUPTED_IN_TRANSIT -> "checksum error";
+            case CONNECTIONS_REFUSED -> "connection error";
+            default -> "error";
+        };
     }
 
     private static String remedy(HealthCode code) {

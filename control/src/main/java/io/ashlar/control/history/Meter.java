@@ -32,6 +32,9 @@ final class Meter {
     /** One missed sample is tolerated; the mean of a longer time says little about this minute. */
     private static final long INTERVAL_NANOS_MAX = Duration.ofSeconds(150).toNanos();
 
+    /** The rate of a shorter time is not that of its minute. */
+    private static final long INTERVAL_NANOS_MIN = Duration.ofSeconds(50).toNanos();
+
     /** Commands, bytes and nanoseconds, of reads and then of writes. */
     private static final int COUNTERS = 6;
 
@@ -41,7 +44,14 @@ final class Meter {
     /** How many earlier minutes the longest interval can overlap. */
     private static final int EARLIER_MINUTES = 3;
 
-    private record Reading(String incarnation, long nanos, Map<Long, long[]> byVolume) {}
+    private record Reading(String incarnation, long nanos, Map<Long, long[]> byVolume) {
+        /** If so, the counters of a later reading are all the process's I/O. */
+        boolean hasNoIo() {
+            return byVolume.values().stream()
+                    .flatMapToLong(Arrays::stream)
+                    .allMatch(value -> value == 0);
+        }
+    }
 
     private final Map<NodeId, Reading> readings = new HashMap<>();
     private Collection<VolumeRecord> formerVolumes = List.of();
@@ -204,13 +214,14 @@ final class Meter {
     private static boolean isComparable(Reading before, Reading now) {
         long nanos = now.nanos() - before.nanos();
         return before.incarnation().equals(now.incarnation())
-                && nanos > 0
+                && nanos > (before.hasNoIo() ? 0 : INTERVAL_NANOS_MIN)
                 && nanos <= INTERVAL_NANOS_MAX;
     }
 
-    /** Scaled to a minute. */
+    /** Scaled to a minute, unless the rest of the minute had no I/O. */
     private static void addWork(Reading before, Reading now, Map<Long, double[]> work) {
-        double scale = MINUTE_NANOS / (now.nanos() - before.nanos());
+        double nanos = (double) (now.nanos() - before.nanos());
+        double scale = before.hasNoIo() && nanos < MINUTE_NANOS ? 1 : MINUTE_NANOS / nanos;
         now.byVolume()
                 .forEach((volume, counters) -> {
                     long[] earlier = before.byVolume().getOrDefault(volume, new long[COUNTERS]);

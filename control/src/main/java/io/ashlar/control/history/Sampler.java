@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
 public final class Sampler {
     private static final long MINUTE_MILLIS = 60_000;
 
-    /** A shorter interval would not be representative of its minute. */
-    private static final long PAUSE_MILLIS_MIN = 20_000;
-
     private final ControlAccess control;
     private final NodeId self;
     private final LocalRaft raft;
@@ -39,6 +36,8 @@ public final class Sampler {
 
     /** Ends the watch of the control state, which the first step starts. */
     private @Nullable Runnable endWatch;
+
+    private boolean isFirstStep = true;
 
     public Sampler(
             ControlAccess control,
@@ -76,32 +75,36 @@ public final class Sampler {
         if (!isRecorder()) {
             meter.reset();
             var _ = changes.take();
-            return pause(control.env().millis(), 0);
+            long now = control.env().millis();
+            return pause(endedMinute(now), now);
         }
         Map<NodeId, Schemas.OwnerCounts> counted = counts.get();
         ControlState state = control.newest();
         Map<VolumeId, VolumeLocations.Location> changed = changes.take();
         Map<NodeId, Schemas.Local> reported = reports.apply(state);
         long millis = medianMillis(reported.values());
+        long minute = endedMinute(millis);
         long nanos = control.env().nanos();
         store.accept(
                 meter.measure(state, changed, counted, reported),
-                (nearestMinute(millis) - 1) * HistoryQuery.MINUTE_SECONDS);
-        return pause(millis, control.env().nanos() - nanos);
+                (minute - 1) * HistoryQuery.MINUTE_SECONDS);
+        return pause(minute, millis + Duration.ofNanos(control.env().nanos() - nanos).toMillis());
     }
 
-    /** In minutes since 1970. After a start or a clock step, a sample is not on a full minute. */
-    private static long nearestMinute(long millis) {
-        return Math.floorDiv(millis + MINUTE_MILLIS / 2, MINUTE_MILLIS);
+    /**
+     * The full minute for which a step at this time stands, since 1970. The first step takes the
+     * last one, so that the second has no I/O of two minutes. Later ones take the nearest, since
+     * timers and clocks differ.
+     */
+    private long endedMinute(long millis) {
+        long rounding = isFirstStep ? 0 : MINUTE_MILLIS / 2;
+        isFirstStep = false;
+        return Math.floorDiv(millis + rounding, MINUTE_MILLIS);
     }
 
-    /** Until the end of the minute after the one that a sample at this time has ended. */
-    private static Duration pause(long sampleMillis, long elapsedNanos) {
-        long millis =
-                (nearestMinute(sampleMillis) + 1) * MINUTE_MILLIS
-                        - sampleMillis
-                        - Duration.ofNanos(elapsedNanos).toMillis();
-        return Duration.ofMillis(Math.max(PAUSE_MILLIS_MIN, millis));
+    /** Until the next full minute. */
+    private static Duration pause(long minute, long nowMillis) {
+        return Duration.ofMillis(Math.max(0, (minute + 1) * MINUTE_MILLIS - nowMillis));
     }
 
     /** A node that is out of touch would report volumes as idle that others have taken over. */

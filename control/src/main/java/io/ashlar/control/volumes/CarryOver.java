@@ -1,5 +1,6 @@
 package io.ashlar.control.volumes;
 
+import io.ashlar.common.Naa;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ProjectContext;
@@ -155,8 +156,9 @@ public record CarryOver(ControlAccess control) {
         }
         if (isCopy) {
             former.ifPresent(source -> noteLabels(notes, source, volume));
-            notes.addAll(ofSuccessor(state, volume));
+            notes.addAll(lackingOfFormer(state, volume));
         }
+        notes.add(newIdentity(volume));
         return notes;
     }
 
@@ -248,6 +250,20 @@ public record CarryOver(ControlAccess control) {
     }
 
     private static List<String> ofSuccessor(ControlState state, VolumeRecord volume) {
+        List<String> notes = lackingOfFormer(state, volume);
+        if (lastTrashed(state, volume.name()).isPresent()) {
+            notes.add(newIdentity(volume));
+        }
+        return notes;
+    }
+
+    /** Hosts name a device by its volume's identity, which no other volume gets. */
+    private static String newIdentity(VolumeRecord volume) {
+        return "volume %s has a new WWID, %s, and NVMe UUID, %s, so device paths and libvirt XML of the original do not refer to it; update them, for example from 'ashlar volume show %1$s --xml'"
+                .formatted(shown(volume.name()), Naa.wwid(volume.identity()), volume.identity());
+    }
+
+    private static List<String> lackingOfFormer(ControlState state, VolumeRecord volume) {
         String name = volume.name();
         return lacking(
                 state,

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  * data beyond the new end, and a snapshot keeps the old contents until it is certain that no host
  * wrote there during the scan. The frozen image is a copy point, which expires if this node dies.
  * It is not a step of the request, so a rejected request has changed nothing and its retry is
- * evaluated again.
+ * evaluated again. A dry run makes the same scan.
  */
 public record ResizeOperations(
         ControlAccess control,
@@ -54,7 +54,7 @@ public record ResizeOperations(
         if (!shrinks || bytes >= volume.bytes()) {
             return volumes.resize(name, request);
         }
-        if (discards || ChangeRequest.isCurrentDryRun()) {
+        if (discards) {
             shrink(volume, bytes, "", isClientGone);
         } else {
             shrinkChecked(volume, bytes, isClientGone);
@@ -100,6 +100,10 @@ public record ResizeOperations(
                         "holds_data",
                         "volume " + volume.name() + " has data beyond its new end, at byte " + data,
                         "shrink its file system and partitions first, and discard the space after them ('fstrim', 'blkdiscard'); or use --discard-data");
+            }
+            if (ChangeRequest.isCurrentDryRun()) {
+                shrink(volume, bytes, "", isClientGone);
+                return;
             }
             String keep = "before-shrink-" + time;
             ControlState after = shrink(volume, bytes, keep, isClientGone);

@@ -516,7 +516,7 @@ public final class DeviceSet implements AutoCloseable {
         boolean isAbsent;
         synchronized (this) {
             slot = failedSlot(id);
-            isAbsent = slot.isAbsent && IndexLink.missingTarget(slot.path).isEmpty();
+            isAbsent = slot.isAbsent;
             slot.isBusy = true;
             old = slot.device;
             slot.device = null;
@@ -526,7 +526,7 @@ public final class DeviceSet implements AutoCloseable {
             if (old != null) {
                 old.close();
             }
-            checkIsNewDisk(slot.path, id, isAbsent);
+            checkDirectory(slot.path, id, isAbsent, mayBeLastCopy);
             if (admission.foreign().containsKey(id)) {
                 wipe(slot.path, id);
             }
@@ -542,6 +542,34 @@ public final class DeviceSet implements AutoCloseable {
         } finally {
             synchronized (this) {
                 slot.isBusy = false;
+            }
+        }
+    }
+
+    /**
+     * Makes the checks of {@link #replace}, and changes nothing.
+     *
+     * @throws DeviceException as that would
+     */
+    public void checkReplace(DeviceId id, boolean mayBeLastCopy) {
+        Slot slot;
+        boolean isAbsent;
+        synchronized (this) {
+            slot = failedSlot(id);
+            isAbsent = slot.isAbsent;
+        }
+        checkDirectory(slot.path, id, isAbsent, mayBeLastCopy);
+    }
+
+    private void checkDirectory(Path path, DeviceId id, boolean isAbsent, boolean mayBeLastCopy) {
+        boolean lacksIndex = IndexLink.missingTarget(path).isPresent();
+        checkIsNewDisk(path, id, isAbsent && !lacksIndex);
+        boolean freesSpace = admission.foreign().containsKey(id) || (lacksIndex && !mayBeLastCopy);
+        if (!freesSpace) {
+            try {
+                checkSpace(path, config(path).reserveBytes());
+            } catch (OperatorException e) {
+                throw new DeviceException(String.valueOf(e.getMessage()), e);
             }
         }
     }

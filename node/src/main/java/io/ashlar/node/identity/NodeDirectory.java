@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The node's metadata directory, locked against other processes and verified to belong to this node
@@ -40,7 +41,9 @@ public final class NodeDirectory implements AutoCloseable {
     private static final String FORMATS = "formats";
 
     private final Path directory;
-    private final FileChannel lockChannel;
+
+    /** Null if it is only inspected. */
+    private final @Nullable FileChannel lockChannel;
 
     /** Maximum stored length of a failure reason. */
     private static final int REASON_MAX = 300;
@@ -53,7 +56,7 @@ public final class NodeDirectory implements AutoCloseable {
     private volatile int format = FormatVersion.BASELINE;
     private boolean isNewClaim;
 
-    private NodeDirectory(Path directory, FileChannel lockChannel) {
+    private NodeDirectory(Path directory, @Nullable FileChannel lockChannel) {
         this.directory = directory;
         this.lockChannel = lockChannel;
         this.identity = new StateFile(directory, Contents.IDENTITY_FILE);
@@ -84,6 +87,31 @@ public final class NodeDirectory implements AutoCloseable {
             if (!opened) {
                 closeQuietly(channel);
             }
+        }
+    }
+
+    /**
+     * Makes the checks of {@link #open}, but neither locks nor claims the directory. The result is
+     * only for reading.
+     *
+     * @throws OperatorException if it is of another cluster or node, of a newer format version, or
+     *     unreadable
+     */
+    public static NodeDirectory inspect(Path directory, UUID cluster, NodeId node) {
+        NodeDirectory result = new NodeDirectory(directory, null);
+        result.checkFormat();
+        if (result.identity.exists()) {
+            result.checkOwner(cluster, node);
+        }
+        return result;
+    }
+
+    /** Whether another process has opened it. */
+    public boolean isInUse() {
+        try (FileChannel channel = FileChannel.open(directory.resolve("lock"))) {
+            return channel.tryLock(0, Long.MAX_VALUE, true) == null;
+        } catch (IOException _) {
+            return false;
         }
     }
 
@@ -158,6 +186,10 @@ public final class NodeDirectory implements AutoCloseable {
             isNewClaim = true;
             return;
         }
+        checkOwner(cluster, node);
+    }
+
+    private void checkOwner(UUID cluster, NodeId node) {
         var owner = new NodeIdentity(identity.read("cluster"), identity.read("node"));
         Optional<String> conflict = NodeIdentity.of(cluster, node.value()).conflict(owner);
         if (conflict.isPresent()) {
@@ -265,6 +297,8 @@ public final class NodeDirectory implements AutoCloseable {
     /** Releases the lock. */
     @Override
     public void close() {
-        closeQuietly(lockChannel);
+        if (lockChannel != null) {
+            closeQuietly(lockChannel);
+        }
     }
 }

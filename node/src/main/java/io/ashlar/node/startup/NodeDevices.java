@@ -50,6 +50,11 @@ record NodeDevices(
         return device.id();
     }
 
+    @Override
+    public void checkReplace(DeviceId failed, boolean mayBeLastCopy) {
+        devices.checkReplace(failed, mayBeLastCopy);
+    }
+
     private void add(ChunkDevice device) {
         registration.updateDevices(devices.capacities());
         groups.addDevice(device);

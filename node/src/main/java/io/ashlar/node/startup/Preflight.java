@@ -47,17 +47,29 @@ final class Preflight {
     static List<Finding> check(NodeConfiguration configuration) {
         ports(configuration);
         List<Finding> findings = directories(configuration, false, DISK_TIMEOUT);
+        refuseIfFatal(configuration, findings);
         for (Finding finding : findings) {
-            boolean isCritical = finding.severity() == Finding.Severity.CRITICAL;
-            if (isCritical && REFUSED.contains(finding.code())) {
-                throw configuration.refusal("metadataDirectory", finding.line(), null);
-            } else if (isCritical) {
+            if (finding.severity() == Finding.Severity.CRITICAL) {
                 LOG.warn("{}", finding.line());
             } else if (finding.code() != Code.NOT_CHECKED) { // the node's user cannot ask drives
                 LOG.info("{}", finding.line());
             }
         }
         return findings;
+    }
+
+    /** The refusals of {@link #check} that concern directories. Changes nothing. */
+    static void checkDirectories(NodeConfiguration configuration) {
+        refuseIfFatal(configuration, examine(configuration, false, DISK_TIMEOUT));
+    }
+
+    private static void refuseIfFatal(NodeConfiguration configuration, List<Finding> findings) {
+        for (Finding finding : findings) {
+            if (finding.severity() == Finding.Severity.CRITICAL
+                    && REFUSED.contains(finding.code())) {
+                throw configuration.refusal("metadataDirectory", finding.line(), null);
+            }
+        }
     }
 
     static List<Finding> directories(

@@ -214,6 +214,11 @@ record WaitingStatus(
     }
 
     @Override
+    public void checkReplace(DeviceId failed, boolean mayBeLastCopy) {
+        throw refusal();
+    }
+
+    @Override
     public int nearlyFullPercent() {
         return configuration.limits().deviceNearlyFullPercent();
     }

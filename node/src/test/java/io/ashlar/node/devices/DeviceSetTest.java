@@ -280,6 +280,22 @@ class DeviceSetTest {
         }
     }
 
+    /** Protects who relies on a dry run: it refuses what the replacement would. */
+    @Test
+    void aReplacementIsCheckedWithoutAChange() throws IOException {
+        DeviceId absent = startAndStop().getLast();
+        remount("two", "unmounted");
+        try (DeviceSet devices = open()) {
+            assertThatThrownBy(() -> devices.checkReplace(absent, false))
+                    .hasMessageContaining("is not a mount point");
+            list(mounts().mounted(), "two");
+            devices.checkReplace(absent, false);
+            assertThat(devices.working()).hasSize(1);
+        }
+        assertThat(home.resolve("two")).isEmptyDirectory();
+        assertThat(directory.failureOf(absent)).isEmpty();
+    }
+
     /** The root file system stays untouched, even if the operator forgets to mount the new disk. */
     @Test
     void aBareMountPointOfFstabIsNeverFormatted() throws IOException {

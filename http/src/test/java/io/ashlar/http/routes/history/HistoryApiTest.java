@@ -155,6 +155,34 @@ class HistoryApiTest extends ApiFixture {
         assertThat(minute().cluster()).contains(written(0));
     }
 
+    /** The minute that a sampler stores next, if it starts within a minute and sees 600 writes. */
+    private Minute firstMinute(int second) throws InterruptedException {
+        nanos += second * 1_000_000_000L;
+        Task started =
+                new Sampler(control, local.id(), local.raft(), this::counts, this::reports)
+                        .task((minute, seconds) -> stored.putIfAbsent(seconds, minute));
+        nanos += started.step().run().toNanos();
+        write(2, db, 600);
+        started.step().run();
+        assertThat(stored.lastKey()).isEqualTo(START);
+        return stored.get(START);
+    }
+
+    /**
+     * Protects the first benchmark of a new cluster: the history has its commands, and no others.
+     */
+    @ParameterizedTest
+    @ValueSource(ints = {5, 20, 32, 59})
+    void theFirstMinuteOfAClusterIsNotScaled(int second) throws InterruptedException {
+        assertThat(firstMinute(second).cluster()).contains(written(600));
+    }
+
+    @Test
+    void aVoterThatStartsInABusyMinuteLeavesItToTheOthers() throws InterruptedException {
+        write(2, db, 60);
+        assertThat(firstMinute(32).volumes()).doesNotContainKey(db);
+    }
+
     private void delete(String volume, String options) {
         assertThat(query("DELETE", "/v1/volumes/" + volume, options, "").status()).isEqualTo(204);
     }

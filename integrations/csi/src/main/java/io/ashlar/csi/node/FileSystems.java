@@ -66,7 +66,7 @@ final class FileSystems {
         if (!result.isSuccess()) {
             String remedy =
                     isReadOnly
-                            ? "if it was not unmounted cleanly, mount it read-write once, or add the mount option norecovery"
+                            ? "if it was not unmounted cleanly, mount it read-write once, which replays its journal"
                             : "check the mount options and this node's kernel log";
             throw CsiException.failedPrecondition(
                     "cannot mount the volume (%s); %s", result.output(), remedy);

@@ -51,6 +51,7 @@ final class PoolRules {
         for (Placement placement : command.groups()) {
             PgId pg = new PgId(id, groups.size());
             SortedSet<NodeId> targets = placement.targets();
+            requireEnoughDomains(command, targets.size());
             String problem =
                     problem(
                             state,
@@ -101,6 +102,21 @@ final class PoolRules {
                         command.inSyncMin(),
                         command.compression());
         return step.applied(state.withPool(pool.withLayout(layout), groups), id);
+    }
+
+    private static void requireEnoughDomains(ClusterCommand.CreatePool command, int domains) {
+        if (domains < command.inSyncMin()) {
+            throw Rejection.invalid(
+                    "pool "
+                            + command.name()
+                            + " with "
+                            + command.replicas()
+                            + " replicas needs "
+                            + command.inSyncMin()
+                            + " in sync to accept writes, each in another failure domain, but it can use only "
+                            + domains
+                            + "; choose fewer replicas, or add or uncordon nodes in other failure domains");
+        }
     }
 
     private static @Nullable String sizeProblem(
@@ -230,7 +246,12 @@ final class PoolRules {
             PoolLayout layout) {
         SortedSet<NodeId> targets = placement.targets();
         if (targets.size() < countMin || targets.size() > countMax) {
-            return targets.size() + " targets, needs " + countMin + " to " + countMax;
+            return "it is placed on "
+                    + targets.size()
+                    + " nodes, but needs "
+                    + countMin
+                    + " to "
+                    + countMax;
         }
         TreeMap<String, NodeId> domains = new TreeMap<>();
         for (NodeId target : targets) {

@@ -19,6 +19,10 @@ public final class LayerChecks {
     /** Maximum names listed in a message. */
     private static final int NAMED_MAX = 3;
 
+    /** Named first, because any other remedy must be repeated for each clone and its snapshots. */
+    private static final String DEFER =
+            "; delete it with --defer, which keeps all its clones usable, or ";
+
     private LayerChecks() {}
 
     public static SnapshotRecord snapshot(VolumeRecord volume, long layer) {
@@ -80,7 +84,7 @@ public final class LayerChecks {
                             + volume.name()
                             + " has "
                             + snapshots
-                            + " snapshots; delete them first");
+                            + " snapshots; delete it with --defer, which keeps its snapshots and clones usable, or delete them first");
         }
         checkRemovable(step, volume);
     }
@@ -139,10 +143,12 @@ public final class LayerChecks {
             return ", through which it is mapped" + viewRemedy(clone);
         }
         if (clone.isDeleted()) {
-            return ", which is deleted but still has snapshots or clones; delete those first";
+            return ", which is deleted but still has snapshots or clones"
+                    + DEFER
+                    + "delete those first";
         }
         if (clone.isTrashed()) {
-            return ", which is in the trash; purge it first";
+            return ", which is in the trash; purge it first, or use --defer, which keeps all clones";
         }
         if (!ControlState.dependsOn(clone.layers().below(), volume, layer)) {
             // The clone was flattened, but has snapshots from before that.
@@ -152,16 +158,15 @@ public final class LayerChecks {
                     .map(snapshot ->
                             "'s snapshot "
                                     + snapshot.name()
-                                    + "; delete that first with 'ashlar snapshot delete "
+                                    + DEFER
+                                    + "delete that snapshot first with 'ashlar snapshot delete "
                                     + clone.name()
                                     + "@"
                                     + snapshot.name()
                                     + "'")
-                    .orElse("; delete that one first");
+                    .orElse(DEFER + "delete that one first");
         }
-        return "; delete that one first, or flatten it with 'ashlar volume flatten "
-                + clone.name()
-                + "'";
+        return DEFER + "delete that one and all other clones first";
     }
 
     /** The end of a refusal to delete a view's snapshot or volume. */

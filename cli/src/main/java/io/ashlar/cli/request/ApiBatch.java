@@ -1,4 +1,4 @@
-package io.ashlar.cli.commands;
+package io.ashlar.cli.request;
 
 import io.ashlar.api.Response;
 import io.ashlar.cli.client.ClusterClient;
