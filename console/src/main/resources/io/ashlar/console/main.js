@@ -24,6 +24,7 @@ import { repositoryPage } from "./pages/repository.js";
 import { schedulesPage } from "./pages/schedules.js";
 import { settingsPage } from "./pages/settings.js";
 import { slowestPage } from "./pages/slowest.js";
+import { snapshotsPage } from "./pages/snapshots.js";
 import { trashPage } from "./pages/trash.js";
 import { volumePage } from "./pages/volume.js";
 import { volumesPage } from "./pages/volumes.js";
@@ -34,6 +35,7 @@ const SECTIONS = [
   ...group(
     "Storage",
     { id: "volumes", title: "Volumes", page: volumesPage, detail: volumePage, isForProjects: true },
+    { id: "snapshots", title: "Snapshots", page: snapshotsPage, isForProjects: true },
     { id: "pools", title: "Pools", page: poolsPage, detail: poolPage },
     { id: "trash", title: "Trash", page: trashPage, isForProjects: true },
   ),
@@ -82,7 +84,7 @@ function view() {
   }
   const sections = SECTIONS.filter((section) => section.isForProjects || !session.identity.project);
   route ??= new Route(sections, session, errorNotice);
-  document.title = `${route.section.title} · Ashlar`;
+  document.title = [session.clusterName, route.section.title, "Ashlar"].filter(Boolean).join(" · ");
   return shell(sections, route);
 }
 

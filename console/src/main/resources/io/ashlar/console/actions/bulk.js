@@ -1,7 +1,6 @@
-// Forms that change the selected volumes or snapshots. Changes name them by id, since names are reused.
+// Forms that change the selected volumes or snapshots.
 
 /** @import { CreateSnapshot, LockSnapshot, RestoreVolume, Snapshot, TrashedVolume, Volume } from "contract" */
-/** @import { Target } from "./mappings.js" */
 import { nameList, openBulkForm } from "../components/bulk.js";
 import { connectedHostsNotice } from "../components/connected.js";
 import { checkboxField } from "../components/fields.js";
@@ -9,11 +8,28 @@ import { openForm } from "../components/form.js";
 import { ApiError, path } from "../core/api.js";
 import { count } from "../core/format.js";
 import { html } from "../core/libraries.js";
+import { isMappedTo, mappingsOf, targetText } from "../core/mappings.js";
+import { list, snapshotsUnchanged, snapshotUrl, unchanged, volumeId } from "../core/objects.js";
 import { parseSeconds } from "../core/parse.js";
-import { ANY_HOST, mappingTargets, mappingUrl, targetField, targetText } from "./mappings.js";
+import { mappingTargets, mappingUrl, targetField } from "./mappings.js";
 import { qosChange, qosFields } from "./qos.js";
 import { lockField, snapshotNameField } from "./snapshots.js";
 import { DELETION_EFFECT, fateOfDeleted } from "./volumes.js";
+
+/** @param {Volume[]} volumes */
+function checkVolumes(volumes) {
+  return unchanged("volumes", ...volumes)();
+}
+
+/** @param {Snapshot[]} snapshots */
+function checkSnapshots(snapshots) {
+  return snapshotsUnchanged(...snapshots)();
+}
+
+/** @param {Snapshot} snapshot */
+function snapshotLabel({ volume, name }) {
+  return `${volume}@${name}`;
+}
 
 /** @param {Volume[]} volumes */
 export function snapshotVolumes(volumes) {
@@ -21,14 +37,15 @@ export function snapshotVolumes(volumes) {
   openForm({
     title: `Snapshot ${all}`,
     content: [
-      nameList(volumes),
+      nameList(volumes.map(({ name }) => name)),
       snapshotNameField("They are of one point in time, so the I/O of all these volumes pauses briefly."),
     ],
     submit: "Create snapshots",
+    check: () => checkVolumes(volumes),
     change: ({ name }) => ({
       method: "POST",
       url: "/v1/snapshots",
-      body: /** @satisfies {CreateSnapshot} */ ({ volumes: volumes.map((volume) => volume.name), name }),
+      body: /** @satisfies {CreateSnapshot} */ ({ name, volumes: volumes.map(volumeId) }),
     }),
     confirmation: ({ name }) => `Created snapshot ${name} of ${all}.`,
   });
@@ -36,19 +53,20 @@ export function snapshotVolumes(volumes) {
 
 /** @param {Volume[]} volumes */
 export async function mapVolumes(volumes) {
-  const targets = await mappingTargets();
+  const [targets, groups] = await Promise.all([mappingTargets(), list("host-groups")]);
   openBulkForm({
     verb: "Map",
     done: "Mapped",
     noun: "volume",
     subjects: volumes,
     content: html`${targetField("Map to", targets)}<p class="hint">Each gets the lowest free LUN.</p>`,
+    check: (rest, { target }) => Promise.all([checkVolumes(rest), targets[Number(target)].check?.()]),
     change: (volume, { target }) => {
       const chosen = targets[Number(target)];
       // Mapping it again could make a read-only mapping writable.
-      return isMappedTo(volume, chosen)
+      return isMappedTo(volume, groups, chosen)
         ? undefined
-        : { method: "PUT", url: mappingUrl(`id:${volume.identity}`, chosen), body: {} };
+        : { method: "PUT", url: mappingUrl(volume, chosen), body: {} };
     },
   });
 }
@@ -57,7 +75,9 @@ export async function mapVolumes(volumes) {
 export async function unmapVolumes(volumes) {
   const names = volumes.map(({ name }) => name);
   const hosts = await connectedHostsNotice(names, "An unmapped host loses access at once. Unmount the volumes first.");
-  const targets = [...new Map(volumes.flatMap(targetsOf).map((each) => [targetText(each), each])).values()];
+  const groups = await list("host-groups");
+  const mappings = volumes.flatMap((volume) => mappingsOf(volume, groups));
+  const targets = [...new Map(mappings.map(({ target }) => [targetText(target), target])).values()];
   openBulkForm({
     verb: "Unmap",
     done: "Unmapped",
@@ -66,35 +86,12 @@ export async function unmapVolumes(volumes) {
     content: [hosts, targetField("Unmap from", targets)],
     isDestructive: true,
     needsTyping: true,
+    check: checkVolumes,
     change: (volume, { target }) => {
       const chosen = targets[Number(target)];
-      return isMappedTo(volume, chosen)
-        ? { method: "DELETE", url: mappingUrl(`id:${volume.identity}`, chosen) }
-        : undefined;
+      return isMappedTo(volume, groups, chosen) ? { method: "DELETE", url: mappingUrl(volume, chosen) } : undefined;
     },
   });
-}
-
-/**
- * @param {Volume} volume
- * @returns {Target[]}
- */
-export function targetsOf({ anyHostLun, mappings }) {
-  return [
-    ...(anyHostLun == null ? [] : [ANY_HOST]),
-    ...mappings.map(
-      ({ host, group }) =>
-        /** @type {Target} */ (group ? { kind: "group", name: group } : { kind: "host", name: host }),
-    ),
-  ];
-}
-
-/**
- * @param {Volume} volume
- * @param {Target} target
- */
-function isMappedTo(volume, { kind, name }) {
-  return targetsOf(volume).some((each) => each.kind === kind && each.name === name);
 }
 
 /** @param {Volume[]} volumes */
@@ -109,8 +106,9 @@ export function limitVolumes(volumes) {
       qosFields(null),
       checkboxField("Remove their limits if the fields are empty", "mayRemove"),
     ],
-    change: ({ identity }, values) => {
-      const change = qosChange(path`/v1/volumes/id:${identity}/qos`, values);
+    check: checkVolumes,
+    change: (volume, values) => {
+      const change = qosChange(path`/v1/volumes/${volumeId(volume)}/qos`, values);
       if (change.method === "DELETE" && !values.mayRemove) {
         throw new ApiError("invalid", "no limit is given", "enter one, or choose to remove the limits");
       }
@@ -131,7 +129,8 @@ export async function deleteVolumes(volumes) {
     content: [hosts, fate],
     isDestructive: true,
     needsTyping: true,
-    change: ({ identity }) => ({ method: "DELETE", url: path`/v1/volumes/id:${identity}` }),
+    check: checkVolumes,
+    change: (volume) => ({ method: "DELETE", url: path`/v1/volumes/${volumeId(volume)}` }),
   });
 }
 
@@ -177,9 +176,11 @@ export function lockSnapshots(snapshots) {
     noun: "snapshot",
     subjects: snapshots,
     content: lockField(),
-    change: ({ volume, id }, { span }) => ({
+    label: snapshotLabel,
+    check: checkSnapshots,
+    change: (snapshot, { span }) => ({
       method: "PUT",
-      url: path`/v1/volumes/${volume}/snapshots/id:${id}/lock`,
+      url: `${snapshotUrl(snapshot)}/lock`,
       body: /** @satisfies {LockSnapshot} */ ({ seconds: parseSeconds(span) }),
     }),
   });
@@ -192,9 +193,11 @@ export function deleteSnapshots(snapshots) {
     done: "Deleted",
     noun: "snapshot",
     subjects: snapshots,
-    content: html`<p>These states of the volume will be lost. This cannot be undone.</p>`,
+    content: html`<p>These states will be lost. This cannot be undone.</p>`,
     isDestructive: true,
     needsTyping: true,
-    change: ({ volume, id }) => ({ method: "DELETE", url: path`/v1/volumes/${volume}/snapshots/id:${id}` }),
+    label: snapshotLabel,
+    check: checkSnapshots,
+    change: (snapshot) => ({ method: "DELETE", url: snapshotUrl(snapshot) }),
   });
 }

@@ -1,26 +1,26 @@
 // Forms that add, test and delete notification channels.
 
-/** @import { Channel, SetChannel } from "contract" */
+/** @import { SetChannel } from "contract" */
 /** @import { Values } from "../components/form.js" */
 import { authoritiesField, checkboxField, selectField, sideBySide, textField } from "../components/fields.js";
-import { openConfirmation, openForm, unusedName } from "../components/form.js";
-import { path, request } from "../core/api.js";
+import { openConfirmation, openForm } from "../components/form.js";
+import { path } from "../core/api.js";
+import { requireUnused, unchangedFromNow } from "../core/objects.js";
 
 /**
  * @param {string} title
  * @param {unknown[]} fields
  * @param {(values: Values) => SetChannel} settings
  */
-async function addChannel(title, fields, settings) {
-  /** @type {Channel[]} */
-  const existing = await request("GET", "/v1/channels");
+function addChannel(title, fields, settings) {
   openForm({
     title,
     content: [textField("Name", "name"), fields, authoritiesField()],
     submit: "Add",
+    check: ({ name }) => requireUnused("channels", name),
     change: (values) => ({
       method: "PUT",
-      url: path`/v1/channels/${unusedName(values.name, existing)}`,
+      url: path`/v1/channels/${values.name}`,
       body: { ...settings(values), urlSecret: values.url, caCertificates: values.authorities || undefined },
     }),
     confirmation: ({ name }) => `Added channel ${name}. Test it to be sure.`,
@@ -59,22 +59,24 @@ export function addWebhook() {
 }
 
 /** @param {string} name */
-export function testChannel(name) {
+export async function testChannel(name) {
   openConfirmation({
     verb: "Test",
     subject: `channel ${name}`,
     effect: "This node sends it a test message.",
+    check: await unchangedFromNow("channels", name),
     change: { method: "POST", url: path`/v1/channels/${name}/test` },
     done: "Sent a message to",
   });
 }
 
 /** @param {string} name */
-export function deleteChannel(name) {
+export async function deleteChannel(name) {
   openConfirmation({
     verb: "Delete",
     subject: `channel ${name}`,
     effect: "It gets no more notifications.",
+    check: await unchangedFromNow("channels", name),
     change: { method: "DELETE", url: path`/v1/channels/${name}` },
     done: "Deleted",
   });

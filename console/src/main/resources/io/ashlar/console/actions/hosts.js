@@ -1,9 +1,10 @@
 // Forms that add, fence and delete hosts, and change their NQNs.
 
-/** @import { CreateHost } from "contract" */
+/** @import { CreateHost, Host } from "contract" */
 import { linesField, textField } from "../components/fields.js";
 import { openConfirmation, openForm } from "../components/form.js";
-import { path } from "../core/api.js";
+import { ApiError, path, request } from "../core/api.js";
+import { list, load, unchanged, unchangedFromNow } from "../core/objects.js";
 
 /** @param {string} [name] of a host that is connected already */
 export function createHost(name) {
@@ -14,17 +15,29 @@ export function createHost(name) {
       hint: "On Linux, paste the contents of /etc/iscsi/initiatorname.iscsi or /etc/nvme/hostnqn.",
     }),
     submit: "Add",
+    check: async ({ name }) => {
+      /** @type {Host} the node finds the name in the pasted text */
+      const host = await request("POST", "/v1/hosts?dryRun=true", { body: { name } });
+      if ((await list("hosts")).some((each) => each.name === host.name)) {
+        throw new ApiError(
+          "exists",
+          `host ${host.name} exists already`,
+          "if two machines have this name, give one of them another",
+        );
+      }
+    },
     change: ({ name }) => ({ method: "POST", url: "/v1/hosts", body: /** @satisfies {CreateHost} */ ({ name }) }),
     confirmation: () => "Added the host.",
   });
 }
 
 /** @param {string} name */
-export function deleteHost(name) {
+export async function deleteHost(name) {
   openConfirmation({
     verb: "Delete",
     subject: `host ${name}`,
     effect: "Its secrets are deleted too. Unmap its volumes first.",
+    check: await unchangedFromNow("hosts", name),
     change: { method: "DELETE", url: path`/v1/hosts/${name}` },
     done: "Deleted",
     next: "#/hosts",
@@ -32,11 +45,12 @@ export function deleteHost(name) {
 }
 
 /** @param {string} name */
-export function fenceHost(name) {
+export async function fenceHost(name) {
   openConfirmation({
     verb: "Fence",
     subject: `host ${name}`,
     effect: "It loses access to all volumes at once, and keeps its mappings.",
+    check: await unchangedFromNow("hosts", name),
     change: { method: "PUT", url: path`/v1/hosts/${name}/fence` },
     done: "Fenced",
     isDestructive: true,
@@ -44,22 +58,30 @@ export function fenceHost(name) {
 }
 
 /** @param {string} name */
-export function unfenceHost(name) {
+export async function unfenceHost(name) {
   openConfirmation({
     verb: "Unfence",
     subject: `host ${name}`,
     effect: "Restart the host first: it may still hold writes from before the fence.",
+    check: await unchangedFromNow("hosts", name),
     change: { method: "DELETE", url: path`/v1/hosts/${name}/fence` },
     done: "Unfenced",
   });
 }
 
 /** @param {string} host */
-export function addNqn(host) {
+export async function addNqn(host) {
+  const shown = await load("hosts", host);
   openForm({
     title: `Add an NQN to ${host}`,
     content: textField("NQN", "nqn", { hint: "From /etc/nvme/hostnqn. The host then sees its volumes over NVMe too." }),
     submit: "Add",
+    check: async ({ nqn }) => {
+      await unchanged("hosts", shown)();
+      if (shown.nqns?.includes(nqn)) {
+        throw new ApiError("exists", "the host has this NQN already", "enter another, or close the form");
+      }
+    },
     change: ({ nqn }) => ({ method: "PUT", url: path`/v1/hosts/${host}/nqns/${nqn}` }),
     confirmation: ({ nqn }) => `Added ${nqn}.`,
   });
@@ -69,11 +91,12 @@ export function addNqn(host) {
  * @param {string} host
  * @param {string} nqn
  */
-export function removeNqn(host, nqn) {
+export async function removeNqn(host, nqn) {
   openConfirmation({
     verb: "Remove",
     subject: nqn,
     effect: "Its NVMe connections are closed at once.",
+    check: await unchangedFromNow("hosts", host),
     change: { method: "DELETE", url: path`/v1/hosts/${host}/nqns/${nqn}` },
     done: "Removed",
   });

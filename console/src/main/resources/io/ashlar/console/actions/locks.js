@@ -3,7 +3,7 @@
 /** @import { DelayedChange, Locks, SetLocks } from "contract" */
 import { textField } from "../components/fields.js";
 import { openConfirmation, openForm } from "../components/form.js";
-import { path } from "../core/api.js";
+import { ApiError, path } from "../core/api.js";
 import { duration } from "../core/format.js";
 import { html } from "../core/libraries.js";
 import { parseSeconds } from "../core/parse.js";
@@ -22,6 +22,11 @@ export function editLocks({ delaySeconds, trashSecondsMin, lockSecondsMax }) {
       }),
     ],
     submit: "Save",
+    check: async ({ delay, trash }) => {
+      if (parseSeconds(delay) === 0 && ![0, trashSecondsMin].includes(parseSeconds(trash) ?? 0)) {
+        throw new ApiError("invalid", '"Least time in the trash" applies only with a delay', 'enter a "Delay" too');
+      }
+    },
     change: ({ delay, trash, longest }) => ({
       method: "PATCH",
       url: "/v1/locks",

@@ -1,45 +1,39 @@
 // Forms that map volumes to hosts.
 
-/** @import { Host, HostGroup, MapVolume } from "contract" */
-import { selectField, textField } from "../components/fields.js";
+/** @import { MapVolume, Volume } from "contract" */
+/** @import { Target } from "../core/mappings.js" */
+/** @import { Check } from "../core/objects.js" */
+import { choiceField, textField } from "../components/fields.js";
 import { openForm } from "../components/form.js";
-import { path, request } from "../core/api.js";
+import { ApiError, path, request } from "../core/api.js";
 import { html, nothing } from "../core/libraries.js";
+import { ANY_HOST, isMappedTo, targetText } from "../core/mappings.js";
+import { list, load, unchanged, volumeId } from "../core/objects.js";
 import { login } from "../core/session.js";
 
-/** @typedef {{ kind: "host" | "group" | "any", name: string }} Target whom a volume is mapped to */
-
-/** @type {Target} */
-export const ANY_HOST = { kind: "any", name: "" };
-
-/** @param {Target} target */
-export function targetText({ kind, name }) {
-  return { host: name, group: `Host group ${name}`, any: "Any host" }[kind];
-}
-
 /**
- * @param {string} volume
+ * @param {Volume} volume
  * @param {Target} target
  */
 export function mappingUrl(volume, { kind, name }) {
   switch (kind) {
     case "host":
-      return path`/v1/hosts/${name}/volumes/${volume}`;
+      return path`/v1/hosts/${name}/volumes/${volumeId(volume)}`;
     case "group":
-      return path`/v1/host-groups/${name}/volumes/${volume}`;
+      return path`/v1/host-groups/${name}/volumes/${volumeId(volume)}`;
     case "any":
-      return path`/v1/volumes/${volume}/any-host`;
+      return path`/v1/volumes/${volumeId(volume)}/any-host`;
   }
 }
 
-/** @returns {Promise<Target[]>} all that this token may map to */
+/** @returns {Promise<(Target & { check?: Check })[]>} all that this token may map to */
 export async function mappingTargets() {
-  /** @type {[Promise<Host[]>, Promise<HostGroup[]>]} */
-  const lists = [request("GET", "/v1/hosts"), request("GET", "/v1/host-groups")];
-  const [hosts, groups] = await Promise.all(lists);
+  const [hosts, groups] = await Promise.all([list("hosts"), list("host-groups")]);
+  /** @type {(kind: Target["kind"], name: string, check: Check) => Target & { check: Check }} */
+  const target = (kind, name, check) => ({ kind, name, check });
   return [
-    ...hosts.map(({ name }) => /** @type {Target} */ ({ kind: "host", name })),
-    ...groups.map(({ name }) => /** @type {Target} */ ({ kind: "group", name })),
+    ...hosts.map((host) => target("host", host.name, unchanged("hosts", host))),
+    ...groups.map((group) => target("group", group.name, unchanged("host-groups", group))),
     ...(login.session?.identity.project ? [] : [ANY_HOST]),
   ];
 }
@@ -52,14 +46,15 @@ export async function mappingTargets() {
  */
 export function targetField(label, targets) {
   const choices = targets.map((target, index) => ({ value: String(index), text: targetText(target) }));
-  return selectField(label, "target", [{ value: "", text: "Choose…" }, ...choices]);
+  return choiceField(label, "target", choices);
 }
 
-/** @param {string} volume */
+/** @param {Volume} volume */
 export async function mapVolume(volume) {
   const targets = await mappingTargets();
+  const { name } = volume;
   openForm({
-    title: `Map ${volume}`,
+    title: `Map ${name}`,
     content: html`${targetField("Map to", targets)}
       <p class="hint">
         "Any host" lets everyone who reaches a node use the volume.
@@ -67,26 +62,42 @@ export async function mapVolume(volume) {
       </p>
       ${textField("LUN", "lun", { isOptional: true, pattern: "-1|[0-9]{1,9}", hint: "Optional; default: the lowest free one." })}`,
     submit: "Map",
+    check: async ({ target }) => {
+      const chosen = targets[Number(target)];
+      await Promise.all([unchanged("volumes", volume)(), chosen.check?.()]);
+      // Mapping it again could make a read-only mapping writable.
+      if (isMappedTo(await load("volumes", name), await list("host-groups"), chosen)) {
+        throw new ApiError("exists", `${name} has this mapping already`, 'to replace it, use "Unmap" first');
+      }
+    },
     change: ({ target, lun }) => ({
       method: "PUT",
       url: mappingUrl(volume, targets[Number(target)]),
       body: /** @satisfies {MapVolume} */ ({ lun: lun === "" ? undefined : Number(lun) }),
     }),
-    confirmation: ({ target }) => `Mapped ${volume}: ${targetText(targets[Number(target)])}.`,
+    confirmation: ({ target }) => `Mapped ${name}: ${targetText(targets[Number(target)])}.`,
   });
 }
 
 /**
- * @param {string} volume
+ * @param {Volume} volume
  * @param {Target} target
  */
 export function unmapVolume(volume, target) {
   openForm({
-    title: `Unmap ${volume}`,
+    title: `Unmap ${volume.name}`,
     content: html`<p><strong>${targetText(target)}</strong> loses access at once. Unmount the volume there first.</p>`,
     submit: "Unmap",
     isDestructive: true,
     change: () => ({ method: "DELETE", url: mappingUrl(volume, target) }),
-    confirmation: () => `Unmapped ${volume}: ${targetText(target)}.`,
+    confirmation: () => `Unmapped ${volume.name}: ${targetText(target)}.`,
   });
+}
+
+/**
+ * @param {string} host
+ * @param {string} name of a volume, or of a mapped snapshot
+ */
+export async function unmapFromHost(host, name) {
+  unmapVolume(await request("GET", path`/v1/volumes/${name}`), { kind: "host", name: host });
 }

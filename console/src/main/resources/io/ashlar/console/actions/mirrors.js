@@ -4,11 +4,12 @@
 /** @import { Values } from "../components/form.js" */
 import { connectedHostsNotice } from "../components/connected.js";
 import { namesField, rateField, selectField, sideBySide, textField, volumesField } from "../components/fields.js";
-import { openConfirmation, openForm, unusedName } from "../components/form.js";
-import { forceQuery, path, request } from "../core/api.js";
+import { openConfirmation, openForm } from "../components/form.js";
+import { forceQuery, path } from "../core/api.js";
 import { duration, SECONDS, time } from "../core/format.js";
 import { html } from "../core/libraries.js";
-import { parseBytes, parseList, parseSeconds } from "../core/parse.js";
+import { load, requireUnused, unchanged, unchangedFromNow } from "../core/objects.js";
+import { parseBytes, parseSeconds, parseVolumes } from "../core/parse.js";
 import { detailLink } from "../core/router.js";
 
 const LOSING_ACCESS = "The next read or write there will fail. Detach the volumes first.";
@@ -39,7 +40,7 @@ async function mirrorFields(mirror) {
  */
 function mirrorSettings({ volumes, rpo, rate, snapshots }) {
   return {
-    volumes: parseList(volumes),
+    volumes: parseVolumes(volumes),
     rpoSeconds: parseSeconds(rpo),
     bytesPerSecond: parseBytes(rate) ?? 0,
     snapshots: snapshots === "yes",
@@ -48,8 +49,6 @@ function mirrorSettings({ volumes, rpo, rate, snapshots }) {
 
 /** @param {MirrorPeer[]} peers */
 export async function createMirror(peers) {
-  /** @type {MirrorStatus[]} */
-  const existing = await request("GET", "/v1/mirrors");
   openForm({
     title: "Create a mirror",
     content: [
@@ -58,9 +57,10 @@ export async function createMirror(peers) {
       await mirrorFields(),
     ],
     submit: "Create",
+    check: ({ name }) => requireUnused("mirrors", name),
     change: (values) => ({
       method: "PUT",
-      url: path`/v1/mirrors/${unusedName(values.name, existing)}`,
+      url: path`/v1/mirrors/${values.name}`,
       body: /** @satisfies {SetMirror} */ ({ peer: values.peer, pool: values.pool, ...mirrorSettings(values) }),
     }),
     confirmation: ({ name }) => `Created mirror ${name}.`,
@@ -68,63 +68,69 @@ export async function createMirror(peers) {
   });
 }
 
-/** @param {MirrorStatus} mirror */
-export async function editMirror(mirror) {
+/** @param {string} name */
+export async function editMirror(name) {
+  const mirror = await load("mirrors", name);
   openForm({
     title: `Edit mirror ${mirror.name}`,
     content: await mirrorFields(mirror),
     submit: "Save",
+    check: unchanged("mirrors", mirror),
     change: (values) => ({ method: "PUT", url: path`/v1/mirrors/${mirror.name}`, body: mirrorSettings(values) }),
     confirmation: () => `Saved mirror ${mirror.name}.`,
   });
 }
 
 /** @param {string} name */
-export function pauseMirror(name) {
+export async function pauseMirror(name) {
   openConfirmation({
     verb: "Pause",
     subject: `mirror ${name}`,
     effect: "Transfers stop, and the lag grows.",
+    check: await unchangedFromNow("mirrors", name),
     change: { method: "PUT", url: path`/v1/mirrors/${name}`, body: /** @satisfies {SetMirror} */ ({ paused: true }) },
     done: "Paused",
   });
 }
 
 /** @param {string} name */
-export function resumeMirror(name) {
+export async function resumeMirror(name) {
   openConfirmation({
     verb: "Resume",
     subject: `mirror ${name}`,
     effect: "Transfers continue, unless the peer has paused them too.",
+    check: await unchangedFromNow("mirrors", name),
     change: { method: "PUT", url: path`/v1/mirrors/${name}`, body: /** @satisfies {SetMirror} */ ({ paused: false }) },
     done: "Resumed",
   });
 }
 
 /** @param {string} name */
-export function syncMirror(name) {
+export async function syncMirror(name) {
   openConfirmation({
     verb: "Sync",
     subject: `mirror ${name}`,
     effect: "A point is taken now. It has arrived when the recovery point is this recent.",
+    check: await unchangedFromNow("mirrors", name),
     change: { method: "POST", url: path`/v1/mirrors/${name}/sync` },
     done: "Syncing",
   });
 }
 
 /** @param {string} name */
-export function verifyMirror(name) {
+export async function verifyMirror(name) {
   openConfirmation({
     verb: "Verify",
     subject: `mirror ${name}`,
     effect: "Both clusters read all data and compare hashes.",
+    check: await unchangedFromNow("mirrors", name),
     change: { method: "POST", url: path`/v1/mirrors/${name}/verify` },
     done: "Verifying",
   });
 }
 
 /** @param {string} name */
-export function rehearseMirror(name) {
+export async function rehearseMirror(name) {
   openForm({
     title: `Rehearse mirror ${name}`,
     content: textField("Suffix", "suffix", {
@@ -132,6 +138,7 @@ export function rehearseMirror(name) {
       hint: "Each volume is cloned from the newest point, with this appended to its name.",
     }),
     submit: "Rehearse",
+    check: await unchangedFromNow("mirrors", name),
     change: ({ suffix }) => ({
       method: "POST",
       url: path`/v1/mirrors/${name}/rehearse`,
@@ -142,7 +149,8 @@ export function rehearseMirror(name) {
 }
 
 /** @param {MirrorStatus} mirror */
-export async function failOverMirror({ name, peer, volumes }) {
+export async function failOverMirror(mirror) {
+  const { name, peer, volumes } = mirror;
   openConfirmation({
     verb: "Fail over",
     subject: `mirror ${name}`,
@@ -150,6 +158,7 @@ export async function failOverMirror({ name, peer, volumes }) {
       await connectedHostsNotice(volumes, LOSING_ACCESS),
       html`<p>This cluster stops serving the volumes. Once ${peer} has every write, it becomes the source.</p>`,
     ],
+    check: unchanged("mirrors", mirror),
     change: { method: "POST", url: path`/v1/mirrors/${name}/failover` },
     done: "Failing over",
     isDestructive: true,
@@ -158,7 +167,8 @@ export async function failOverMirror({ name, peer, volumes }) {
 }
 
 /** @param {MirrorStatus} mirror */
-export function promoteMirror({ name, peer, role, recoveryPoint }) {
+export function promoteMirror(mirror) {
+  const { name, peer, role, recoveryPoint } = mirror;
   const isForced = role !== "demoted";
   openConfirmation({
     verb: "Promote",
@@ -168,24 +178,27 @@ export function promoteMirror({ name, peer, role, recoveryPoint }) {
       : "This undoes the planned failover, and this cluster serves the volumes again.",
     isDestructive: true,
     typedName: name,
+    check: unchanged("mirrors", mirror),
     change: { method: "POST", url: path`/v1/mirrors/${name}/promote` + forceQuery(isForced) },
     done: "Promoted",
   });
 }
 
 /** @param {string} name */
-export function acceptMirror(name) {
+export async function acceptMirror(name) {
   openConfirmation({
     verb: "Accept",
     subject: `the data of mirror ${name}`,
     effect: "It has differed from the former source's. Check or repair it first; the mismatch is no longer reported.",
+    check: await unchangedFromNow("mirrors", name),
     change: { method: "POST", url: path`/v1/mirrors/${name}/accept` },
     done: "Accepted",
   });
 }
 
 /** @param {MirrorStatus} mirror */
-export async function resyncMirror({ name, peer, volumes }) {
+export async function resyncMirror(mirror) {
+  const { name, peer, volumes } = mirror;
   openConfirmation({
     verb: "Resync",
     subject: `mirror ${name}`,
@@ -193,6 +206,7 @@ export async function resyncMirror({ name, peer, volumes }) {
       await connectedHostsNotice(volumes, LOSING_ACCESS),
       html`<p>The data of ${peer} replaces that of this cluster, which is kept in snapshots named before-resync-*.</p>`,
     ],
+    check: unchanged("mirrors", mirror),
     change: { method: "POST", url: path`/v1/mirrors/${name}/resync` },
     done: "Resyncing",
     isDestructive: true,
@@ -201,7 +215,8 @@ export async function resyncMirror({ name, peer, volumes }) {
 }
 
 /** @param {MirrorStatus} mirror */
-export function deleteMirror({ name, peer, role }) {
+export function deleteMirror(mirror) {
+  const { name, peer, role } = mirror;
   const isForced = role !== "source";
   const volumes = isForced ? "The copies become ordinary volumes, which hosts can use." : "The volumes are kept.";
   openConfirmation({
@@ -209,6 +224,7 @@ export function deleteMirror({ name, peer, role }) {
     subject: `mirror ${name}`,
     effect: `${volumes} Delete the mirror on ${peer} too. A new one starts with a full copy.`,
     typedName: name,
+    check: unchanged("mirrors", mirror),
     change: { method: "DELETE", url: path`/v1/mirrors/${name}` + forceQuery(isForced) },
     done: "Deleted",
     next: "#/mirrors",

@@ -1,9 +1,10 @@
 // Forms that pair this cluster with another, for mirrors.
 
-/** @import { AddPeer, InvitePeer, MirrorPeer } from "contract" */
+/** @import { AddPeer, InvitePeer } from "contract" */
 import { linesField, textField } from "../components/fields.js";
-import { openConfirmation, openForm, unusedName } from "../components/form.js";
-import { path, request } from "../core/api.js";
+import { openConfirmation, openForm } from "../components/form.js";
+import { ApiError, path } from "../core/api.js";
+import { list, unchangedFromNow } from "../core/objects.js";
 import { parseList } from "../core/parse.js";
 
 function peerFields() {
@@ -16,18 +17,20 @@ function peerFields() {
   ];
 }
 
-export async function invitePeer() {
-  /** @type {MirrorPeer[]} */
-  const existing = await request("GET", "/v1/mirror-peers");
-  // Inviting one of these again would revoke its token.
-  const paired = existing.filter(({ cluster }) => cluster);
+export function invitePeer() {
   openForm({
     title: "Invite a cluster",
     content: peerFields(),
     submit: "Invite",
+    check: async ({ name }) => {
+      // Inviting it again would revoke its token.
+      if ((await list("mirror-peers")).some((peer) => peer.name === name && peer.cluster)) {
+        throw new ApiError("exists", `peer ${name} is paired already`, "choose another name");
+      }
+    },
     change: ({ name, addresses }) => ({
       method: "POST",
-      url: path`/v1/mirror-peers/${unusedName(name, paired)}/invitation`,
+      url: path`/v1/mirror-peers/${name}/invitation`,
       body: /** @satisfies {InvitePeer} */ ({ addresses: addresses ? parseList(addresses) : undefined }),
     }),
     confirmation: ({ name }) => `Invited ${name}`,
@@ -53,11 +56,12 @@ export function acceptInvitation() {
 }
 
 /** @param {string} name */
-export function deletePeer(name) {
+export async function deletePeer(name) {
   openConfirmation({
     verb: "Delete",
     subject: `peer ${name}`,
     effect: "Its token is revoked. Delete its mirrors first.",
+    check: await unchangedFromNow("mirror-peers", name),
     change: { method: "DELETE", url: path`/v1/mirror-peers/${name}` },
     done: "Deleted",
   });

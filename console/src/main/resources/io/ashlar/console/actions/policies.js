@@ -1,12 +1,14 @@
 // Forms that change and run backup policies.
 
-/** @import { BackupPolicy, BackupRepository, SetBackupPolicy } from "contract" */
-import { namesField, periodFields, rateField, sideBySide, textField, volumesField } from "../components/fields.js";
-import { openConfirmation, openForm, unusedName } from "../components/form.js";
-import { path, request } from "../core/api.js";
+/** @import { SetBackupPolicy } from "contract" */
+import { namesField, periodFields, rateField, sideBySide, textField } from "../components/fields.js";
+import { openConfirmation, openForm } from "../components/form.js";
+import { path } from "../core/api.js";
 import { SECONDS } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
-import { parseBytes, parseCount, parseList, parseSeconds } from "../core/parse.js";
+import { list, load, requireUnused, unchanged, unchangedFromNow } from "../core/objects.js";
+import { parseBytes, parseCount, parseSeconds } from "../core/parse.js";
+import { emptySelectionWarning, parseSelection, selectionFields } from "./selection.js";
 
 const DEFAULTS = {
   everySeconds: SECONDS.d,
@@ -18,27 +20,17 @@ const DEFAULTS = {
   bytesPerSecond: 0,
 };
 
-/** @param {BackupPolicy} [policy] a new one if absent */
-export async function editPolicy(policy) {
-  /** @type {BackupPolicy[]} */
-  const existing = await request("GET", "/v1/backup-policies");
-  /** @type {BackupRepository[]} */
-  const repositories = await request("GET", "/v1/backup-repositories");
+/** @param {string} [existing] the name of a policy; a new one if absent */
+export async function editPolicy(existing) {
+  const policy = existing ? await load("backup-policies", existing) : undefined;
+  const repositories = await list("backup-repositories");
   const shown = policy ?? DEFAULTS;
   openForm({
     title: policy ? `Edit policy ${policy.name}` : "Create a backup policy",
     content: [
       policy ? nothing : textField("Name", "name"),
       namesField("Repository", "repository", repositories, policy?.repository),
-      await volumesField(policy?.volumes),
-      sideBySide(
-        textField("And those with labels", "labels", {
-          value: policy?.labels?.join(", "),
-          isOptional: true,
-          hint: "KEY or KEY=VALUE; all must match.",
-        }),
-        textField("Of project", "project", { value: policy?.project ?? "", isOptional: true }),
-      ),
+      await selectionFields(policy),
       periodFields(shown),
       sideBySide(
         textField("Keep last", "last", { value: shown.keepLast }),
@@ -50,14 +42,14 @@ export async function editPolicy(policy) {
       rateField(shown.bytesPerSecond),
     ],
     submit: "Save",
-    change: ({ name, repository, volumes, labels, project, every, at, last, daily, weekly, monthly, rate }) => ({
+    check: policy ? unchanged("backup-policies", policy) : ({ name }) => requireUnused("backup-policies", name),
+    change: ({ name, repository, every, at, last, daily, weekly, monthly, rate, ...selection }) => ({
       method: "PUT",
-      url: path`/v1/backup-policies/${policy?.name ?? unusedName(name, existing)}`,
+      url: path`/v1/backup-policies/${existing ?? name}`,
       body: /** @satisfies {SetBackupPolicy} */ ({
-        repository,
-        volumes: parseList(volumes),
-        labels: parseList(labels),
-        project,
+        // Without a repository, the request cannot create the policy again.
+        repository: repository === policy?.repository ? undefined : repository,
+        ...parseSelection(selection),
         everySeconds: parseSeconds(every),
         atSeconds: parseSeconds(at),
         keepLast: parseCount(last),
@@ -67,38 +59,42 @@ export async function editPolicy(policy) {
         bytesPerSecond: parseBytes(rate) ?? 0,
       }),
     }),
-    confirmation: ({ name }) => `Saved policy ${policy?.name ?? name}.`,
+    confirmation: ({ name }) => `Saved policy ${existing ?? name}.`,
+    warning: emptySelectionWarning,
   });
 }
 
 /** @param {string} name */
-export function runPolicy(name) {
+export async function runPolicy(name) {
   openConfirmation({
     verb: "Run",
     subject: `policy ${name}`,
     effect: "Its volumes are backed up now.",
+    check: await unchangedFromNow("backup-policies", name),
     change: { method: "POST", url: path`/v1/backup-policies/${name}/run` },
     done: "Started",
   });
 }
 
 /** @param {string} name */
-export function verifyPolicy(name) {
+export async function verifyPolicy(name) {
   openConfirmation({
     verb: "Verify",
     subject: `the backups of ${name}`,
     effect: "All of them are downloaded and authenticated.",
+    check: await unchangedFromNow("backup-policies", name),
     change: { method: "POST", url: path`/v1/backup-policies/${name}/verify` },
     done: "Verifying",
   });
 }
 
 /** @param {string} name */
-export function deletePolicy(name) {
+export async function deletePolicy(name) {
   openConfirmation({
     verb: "Delete",
     subject: `policy ${name}`,
     effect: "It takes no more backups. The existing ones are kept.",
+    check: await unchangedFromNow("backup-policies", name),
     change: { method: "DELETE", url: path`/v1/backup-policies/${name}` },
     done: "Deleted",
   });

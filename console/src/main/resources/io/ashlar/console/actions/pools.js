@@ -7,6 +7,7 @@ import { openConfirmation, openForm } from "../components/form.js";
 import { path } from "../core/api.js";
 import { duration, SECONDS } from "../core/format.js";
 import { html } from "../core/libraries.js";
+import { load, requireUnused, unchanged, unchangedFromNow } from "../core/objects.js";
 import { parseCount, parseSeconds } from "../core/parse.js";
 
 const CLASSES = ["any", "nvme", "ssd", "hdd"].map((value) => ({ value }));
@@ -57,6 +58,7 @@ export function createPool() {
       html`<p>Leave the replicas and the minimum empty for those that suit the cluster.</p>`,
     ],
     submit: "Create",
+    check: ({ name }) => requireUnused("pools", name),
     change: (values) => ({
       method: "POST",
       url: "/v1/pools",
@@ -70,8 +72,9 @@ export function createPool() {
   });
 }
 
-/** @param {Pool} pool */
-export function editPool(pool) {
+/** @param {string} name */
+export async function editPool(name) {
+  const pool = await load("pools", name);
   const minimum = pool.inSyncMinWanted ?? pool.inSyncMin;
   const code = pool.coding?.code ?? "none";
   const coldSeconds = pool.coding?.coldSeconds ?? SECONDS.h;
@@ -89,6 +92,7 @@ export function editPool(pool) {
       checkboxField("Allow a code and replicas that survive different numbers of failures", "force"),
     ],
     submit: "Save",
+    check: unchanged("pools", pool),
     change: (values) => {
       const { replicas, inSyncMin, placementGroups, compression } = poolSettings(values);
       // Only changed settings are sent.
@@ -109,11 +113,12 @@ export function editPool(pool) {
 }
 
 /** @param {string} name */
-export function deletePool(name) {
+export async function deletePool(name) {
   openConfirmation({
     verb: "Delete",
     subject: `pool ${name}`,
     effect: "It must have no volumes, including those in the trash.",
+    check: await unchangedFromNow("pools", name),
     change: { method: "DELETE", url: path`/v1/pools/${name}` },
     done: "Deleted",
   });

@@ -1,12 +1,13 @@
 // Forms that change projects.
 
-/** @import { CreateProject, Project, Quotas } from "contract" */
+/** @import { CreateProject, Quotas } from "contract" */
 /** @import { Values } from "../components/form.js" */
 import { sideBySide, textField } from "../components/fields.js";
 import { openConfirmation, openForm } from "../components/form.js";
 import { path } from "../core/api.js";
 import { duration, exactBytes } from "../core/format.js";
 import { html } from "../core/libraries.js";
+import { load, requireUnused, unchanged, unchangedFromNow } from "../core/objects.js";
 import { parseBytes, parseCount, parseSeconds } from "../core/parse.js";
 
 /** @param {Quotas} quotas */
@@ -57,6 +58,7 @@ export function createProject() {
     title: "Create a project",
     content: [textField("Name", "name", { hint: "Its tokens see only its own volumes and hosts." }), quotaFields({})],
     submit: "Create",
+    check: ({ name }) => requireUnused("projects", name),
     change: (values) => ({
       method: "POST",
       url: "/v1/projects",
@@ -66,23 +68,26 @@ export function createProject() {
   });
 }
 
-/** @param {Project} project */
-export function editQuotas({ name, quotas }) {
+/** @param {string} name */
+export async function editQuotas(name) {
+  const project = await load("projects", name);
   openForm({
     title: `Quotas of ${name}`,
-    content: quotaFields(quotas),
+    content: quotaFields(project.quotas),
     submit: "Save",
+    check: unchanged("projects", project),
     change: (values) => ({ method: "PUT", url: path`/v1/projects/${name}/quotas`, body: parseQuotas(values) }),
     confirmation: () => `Saved the quotas of ${name}.`,
   });
 }
 
 /** @param {string} name */
-export function deleteProject(name) {
+export async function deleteProject(name) {
   openConfirmation({
     verb: "Delete",
     subject: `project ${name}`,
     effect: "Nothing may be left in it, including its tokens and its trash.",
+    check: await unchangedFromNow("projects", name),
     change: { method: "DELETE", url: path`/v1/projects/${name}` },
     done: "Deleted",
   });

@@ -1,24 +1,39 @@
 // The forms for QoS limits, priorities and latency targets.
 
-/** @import { Pool, Priority, Qos, Volume } from "contract" */
+/** @import { Priority, Qos, Volume } from "contract" */
 /** @import { Values } from "../components/form.js" */
 import { rateField, textField } from "../components/fields.js";
 import { openForm } from "../components/form.js";
 import { ApiError, path } from "../core/api.js";
 import { duration } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
+import { load, unchanged, volumeId } from "../core/objects.js";
 import { parseBytes, parseCount, parseSeconds } from "../core/parse.js";
 
+/** @param {Volume} volume */
+export function limitVolume(volume) {
+  openQosForm(volume, path`/v1/volumes/${volumeId(volume)}/qos`, unchanged("volumes", volume), nothing);
+}
+
+/** @param {string} name */
+export async function limitPool(name) {
+  const pool = await load("pools", name);
+  const scope = html`<p>All volumes of the pool share these limits.</p>`;
+  openQosForm(pool, path`/v1/pools/${name}/qos`, unchanged("pools", pool), scope);
+}
+
 /**
- * @param {"volumes" | "pools"} kind
- * @param {Volume | Pool} limited
+ * @param {{ name: string, qos?: Qos | null }} limited
+ * @param {string} url
+ * @param {() => Promise<void>} check
+ * @param {unknown} explanation
  */
-export function setQos(kind, { name, qos }) {
-  const url = path`/v1/${kind}/${name}/qos`;
+function openQosForm({ name, qos }, url, check, explanation) {
   openForm({
     title: `QoS limits of ${name}`,
-    content: [kind === "pools" ? html`<p>All volumes of the pool share these limits.</p>` : nothing, qosFields(qos)],
+    content: [explanation, qosFields(qos)],
     submit: "Save",
+    check,
     change: (values) => qosChange(url, values),
     confirmation: () => `Saved the QoS limits of ${name}.`,
   });
@@ -44,11 +59,20 @@ export function qosFields(qos) {
 export function qosChange(url, { iops, rate, burst }) {
   /** @type {Qos} */
   const body = { iops: parseCount(iops), bytesPerSecond: parseBytes(rate), burstSeconds: parseSeconds(burst) };
-  return iops || rate ? { method: "PUT", url, body } : { method: "DELETE", url };
+  const isLimited = Boolean(body.iops || body.bytesPerSecond);
+  if (body.burstSeconds && !isLimited) {
+    throw new ApiError(
+      "invalid",
+      "a burst applies only to a limit",
+      'enter an "IOPS limit" or a "Throughput limit", or empty "Burst"',
+    );
+  }
+  return isLimited ? { method: "PUT", url, body } : { method: "DELETE", url };
 }
 
 /** @param {Volume} volume */
-export function setPriority({ name, priority }) {
+export function setPriority(volume) {
+  const { name, priority } = volume;
   openForm({
     title: `Priority of ${name}`,
     content: [
@@ -61,17 +85,20 @@ export function setPriority({ name, priority }) {
       }),
     ],
     submit: "Save",
+    check: unchanged("volumes", volume),
     change: ({ weight, reserved }) => ({
       method: "PUT",
-      url: path`/v1/volumes/${name}/priority`,
+      url: path`/v1/volumes/${volumeId(volume)}/priority`,
       body: /** @satisfies {Priority} */ ({ weight: parseCount(weight), reservedIops: parseCount(reserved) }),
     }),
     confirmation: () => `Saved the priority of ${name}.`,
   });
 }
 
-/** @param {Pool} pool */
-export function setLatencyTarget({ name, latencyTargetMicros }) {
+/** @param {string} name */
+export async function setLatencyTarget(name) {
+  const pool = await load("pools", name);
+  const { latencyTargetMicros } = pool;
   openForm({
     title: `Latency target of ${name}`,
     content: [
@@ -83,6 +110,7 @@ export function setLatencyTarget({ name, latencyTargetMicros }) {
       }),
     ],
     submit: "Save",
+    check: unchanged("pools", pool),
     change: ({ target }) => {
       const [, amount] = /^(\d+(?:\.\d+)?)\s*ms$/.exec(target) ?? [];
       if (target && !amount) {

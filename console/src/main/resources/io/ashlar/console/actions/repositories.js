@@ -1,14 +1,15 @@
 // Forms for backup repositories, and for restores from them.
 
-/** @import { BackupRepository, Pool, RepositoryCheck, RestoreBackup, SetBackupRepository, VolumeBackup } from "contract" */
+/** @import { RepositoryCheck, RestoreBackup, SetBackupRepository, VolumeBackup } from "contract" */
 import { openMessage } from "../components/dialog.js";
 import { checkboxField, checklistField, linesField, namesField, sideBySide, textField } from "../components/fields.js";
-import { openConfirmation, openForm, unusedName } from "../components/form.js";
+import { openConfirmation, openForm } from "../components/form.js";
 import { showToast } from "../components/toast.js";
 import { ApiError, path, request } from "../core/api.js";
-import { count, time } from "../core/format.js";
-import { html } from "../core/libraries.js";
-import { parseList, parseSeconds } from "../core/parse.js";
+import { count, sentence, time } from "../core/format.js";
+import { html, nothing } from "../core/libraries.js";
+import { list, requireUnused, unchangedFromNow } from "../core/objects.js";
+import { parseList, parseSeconds, parseVolumes } from "../core/parse.js";
 
 const KEY_BYTES = 32;
 
@@ -27,9 +28,7 @@ function generateKey() {
   URL.revokeObjectURL(link.href);
 }
 
-export async function addRepository() {
-  /** @type {BackupRepository[]} */
-  const existing = await request("GET", "/v1/backup-repositories");
+export function addRepository() {
   const isOptional = true;
   openForm({
     title: "Add a backup repository",
@@ -62,9 +61,10 @@ export async function addRepository() {
       checkboxField("I have a copy of the key outside this cluster", "hasCopy", { isRequired: true }),
     ],
     submit: "Add",
+    check: ({ name }) => requireUnused("backup-repositories", name),
     change: ({ name, url, endpoint, region, accessKeyId, secretAccessKey, token, ca, key, ...options }) => ({
       method: "PUT",
-      url: path`/v1/backup-repositories/${unusedName(name, existing)}`,
+      url: path`/v1/backup-repositories/${name}`,
       body: /** @satisfies {SetBackupRepository} */ ({
         url,
         endpoint: endpoint || undefined,
@@ -93,18 +93,19 @@ export async function checkRepository(name) {
     checks.map(
       ({ node, problem, mayDelete }) =>
         html`<p class="notice ${problem ? "critical" : "good"}">
-          Node ${node}: ${problem ?? "can read and write"}${mayDelete === false ? ", but not delete" : ""}
+          Node ${node}: ${problem ? sentence(problem) : "can read and write"}${mayDelete === false ? ", but not delete" : ""}
         </p>`,
     ),
   );
 }
 
 /** @param {string} name */
-export function pruneRepository(name) {
+export async function pruneRepository(name) {
   openConfirmation({
     verb: "Prune",
     subject: `repository ${name}`,
     effect: "The backups that its policies do not retain are deleted now, and all objects that no backup needs.",
+    check: await unchangedFromNow("backup-repositories", name),
     change: { method: "POST", url: path`/v1/backup-repositories/${name}/prune` },
     done: "Pruning",
     isDestructive: true,
@@ -115,11 +116,12 @@ export function pruneRepository(name) {
  * @param {string} repository
  * @param {VolumeBackup} backup
  */
-export function deleteBackup(repository, { id, time: taken }) {
+export async function deleteBackup(repository, { id, time: taken }) {
   openConfirmation({
     verb: "Delete",
     subject: `backup ${id}`,
     effect: `The volumes can no longer be restored as they were at ${time(taken)}.`,
+    check: await unchangedFromNow("backup-repositories", repository),
     change: { method: "DELETE", url: path`/v1/backup-repositories/${repository}/backups/${id}` },
     done: "Deleting",
     next: "#/backups",
@@ -128,11 +130,12 @@ export function deleteBackup(repository, { id, time: taken }) {
 }
 
 /** @param {string} name */
-export function deleteRepository(name) {
+export async function deleteRepository(name) {
   openConfirmation({
     verb: "Delete",
     subject: `repository ${name}`,
     effect: "Its backups are kept, but the cluster forgets its key. A restore then needs your key file.",
+    check: await unchangedFromNow("backup-repositories", name),
     change: { method: "DELETE", url: path`/v1/backup-repositories/${name}` },
     done: "Deleted",
     typedName: name,
@@ -144,21 +147,29 @@ export function deleteRepository(name) {
  * @param {VolumeBackup} backup
  */
 export async function restoreBackup(repository, backup) {
-  /** @type {Pool[]} */
-  const pools = await request("GET", "/v1/pools");
+  /** @type {Promise<VolumeBackup[]>} the page may be older than the last verification */
+  const backups = request("GET", path`/v1/backup-repositories/${repository}/backups`);
+  const [pools, current] = await Promise.all([list("pools"), backups]);
+  const isDamaged = current.some(({ id, isDamaged }) => id === backup.id && isDamaged);
   const names = Object.keys(backup.volumes);
+  const choices = names.map((name) => ({ value: name, text: name }));
   openForm({
     title: `Restore the backup of ${time(backup.time)}`,
     content: [
+      isDamaged ? damageFields() : nothing,
       html`<p>This creates new volumes. They can be used at once, and fill in the background.</p>`,
-      checklistField("Volumes", "volumes", names, names),
-      textField("Suffix", "suffix", { value: ".restored", isOptional: true, hint: "Appended to each name." }),
+      checklistField("Volumes", "volumes", choices, names),
+      sideBySide(
+        textField("New name", "name", { isOptional: true, hint: "For a single volume; it replaces the suffix." }),
+        textField("Suffix", "suffix", { value: ".restored", isOptional: true, hint: "Appended to each name." }),
+      ),
       namesField("Pool", "pool", pools, "default"),
     ],
     submit: "Restore",
-    change: ({ volumes, suffix, pool }) => {
-      if (!volumes) {
-        throw new ApiError("invalid", "no volume is selected", "select at least one");
+    check: await unchangedFromNow("backup-repositories", repository),
+    change: ({ volumes, name, suffix, pool }) => {
+      if (name && parseVolumes(volumes).length > 1) {
+        throw new ApiError("invalid", "a new name is for a single volume", 'select only one, or empty "New name"');
       }
       return {
         method: "POST",
@@ -166,8 +177,8 @@ export async function restoreBackup(repository, backup) {
         body: /** @satisfies {RestoreBackup} */ ({
           repository,
           backup: backup.id,
-          volumes: parseList(volumes),
-          suffix: suffix || undefined,
+          volumes: parseVolumes(volumes),
+          ...(name ? { name } : { suffix: suffix || undefined }),
           pool,
         }),
       };
@@ -175,4 +186,14 @@ export async function restoreBackup(repository, backup) {
     confirmation: ({ volumes }) => `Restoring ${count(parseList(volumes).length, "volume")}.`,
     next: () => "#/backups",
   });
+}
+
+function damageFields() {
+  return [
+    html`<p class="notice critical">
+      <strong>This backup is damaged.</strong> Reads of the damaged ranges will fail, and the restore stalls until a host
+      overwrites or discards them. Restore another backup if you can.
+    </p>`,
+    checkboxField("Restore what is readable", "acceptsDamage", { isRequired: true }),
+  ];
 }

@@ -1,17 +1,17 @@
 // Forms that change snapshot schedules.
 
-/** @import { Schedule, SetSchedule } from "contract" */
+/** @import { SetSchedule } from "contract" */
 import { periodFields, textField, volumesField } from "../components/fields.js";
-import { openConfirmation, openForm, unusedName } from "../components/form.js";
-import { path, request } from "../core/api.js";
+import { openConfirmation, openForm } from "../components/form.js";
+import { path } from "../core/api.js";
 import { duration, SECONDS } from "../core/format.js";
 import { nothing } from "../core/libraries.js";
-import { parseCount, parseList, parseSeconds } from "../core/parse.js";
+import { load, requireUnused, unchanged, unchangedFromNow } from "../core/objects.js";
+import { parseCount, parseSeconds, parseVolumes } from "../core/parse.js";
 
-/** @param {Schedule} [schedule] a new one if absent */
-export async function editSchedule(schedule) {
-  /** @type {Schedule[]} */
-  const existing = await request("GET", "/v1/schedules");
+/** @param {string} [existing] the name of a schedule; a new one if absent */
+export async function editSchedule(existing) {
+  const schedule = existing ? await load("schedules", existing) : undefined;
   openForm({
     title: schedule ? `Edit schedule ${schedule.name}` : "Create a schedule",
     content: [
@@ -29,27 +29,29 @@ export async function editSchedule(schedule) {
       }),
     ],
     submit: "Save",
+    check: schedule ? unchanged("schedules", schedule) : ({ name }) => requireUnused("schedules", name),
     change: ({ name, volumes, every, at, keep, lock }) => ({
       method: "PUT",
-      url: path`/v1/schedules/${schedule?.name ?? unusedName(name, existing)}`,
+      url: path`/v1/schedules/${existing ?? name}`,
       body: /** @satisfies {SetSchedule} */ ({
-        volumes: parseList(volumes),
+        volumes: parseVolumes(volumes),
         everySeconds: parseSeconds(every),
         atSeconds: parseSeconds(at),
         keep: parseCount(keep),
         lockSeconds: parseSeconds(lock || "0"),
       }),
     }),
-    confirmation: ({ name }) => `Saved schedule ${schedule?.name ?? name}.`,
+    confirmation: ({ name }) => `Saved schedule ${existing ?? name}.`,
   });
 }
 
 /** @param {string} name */
-export function deleteSchedule(name) {
+export async function deleteSchedule(name) {
   openConfirmation({
     verb: "Delete",
     subject: `schedule ${name}`,
     effect: "Its snapshots are kept.",
+    check: await unchangedFromNow("schedules", name),
     change: { method: "DELETE", url: path`/v1/schedules/${name}` },
     done: "Deleted",
   });

@@ -5,6 +5,7 @@ import { checkboxField, textField } from "../components/fields.js";
 import { openForm } from "../components/form.js";
 import { forceQuery, path } from "../core/api.js";
 import { html, nothing } from "../core/libraries.js";
+import { unchangedFromNow } from "../core/objects.js";
 
 /**
  * @typedef {object} SecretKind
@@ -50,7 +51,7 @@ function forceField() {
  * @param {string} host
  * @param {SecretKind} kind
  */
-export function setSecret(host, { id, title, hint, mutualField }) {
+export async function setSecret(host, { id, title, hint, mutualField }) {
   openForm({
     title: `${title} for ${host}`,
     content: [
@@ -66,6 +67,7 @@ export function setSecret(host, { id, title, hint, mutualField }) {
       forceField(),
     ],
     submit: "Save",
+    check: await unchangedFromNow("hosts", host),
     change: ({ secret, mutual, force }) => ({
       method: "PUT",
       url: path`/v1/hosts/${host}/${id}` + forceQuery(force),
@@ -79,12 +81,13 @@ export function setSecret(host, { id, title, hint, mutualField }) {
  * @param {string} host
  * @param {SecretKind} kind
  */
-export function removeSecret(host, { id, title }) {
+export async function removeSecret(host, { id, title }) {
   openForm({
     title: `Remove ${title} from ${host}`,
     content: [html`<p>Without any secret, anyone who presents the host's name is accepted.</p>`, forceField()],
     submit: "Remove",
     isDestructive: true,
+    check: await unchangedFromNow("hosts", host),
     change: ({ force }) => ({ method: "DELETE", url: path`/v1/hosts/${host}/${id}` + forceQuery(force) }),
     confirmation: () => `Removed the ${title} secret of ${host}.`,
   });

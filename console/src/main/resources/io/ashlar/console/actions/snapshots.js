@@ -5,14 +5,18 @@ import { connectedHostsNotice } from "../components/connected.js";
 import { selectField, textField } from "../components/fields.js";
 import { openConfirmation, openForm } from "../components/form.js";
 import { path } from "../core/api.js";
-import { bytes, time } from "../core/format.js";
+import { bytes, time, timeWithoutZone } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
+import { snapshotsUnchanged, snapshotUrl, unchanged, volumeId } from "../core/objects.js";
 import { parseSeconds } from "../core/parse.js";
 import { volumeLink } from "../core/router.js";
 
 /** @param {string} hint */
 export function snapshotNameField(hint) {
-  return textField("Snapshot name", "name", { value: time(Date.now()).replace(" ", "-").replaceAll(":", ""), hint });
+  return textField("Snapshot name", "name", {
+    value: timeWithoutZone(Date.now()).replace(" ", "-").replaceAll(":", ""),
+    hint,
+  });
 }
 
 export function lockField() {
@@ -22,71 +26,91 @@ export function lockField() {
   });
 }
 
-/** @param {string} volume */
+/** @param {Volume} volume */
 export function createSnapshot(volume) {
   openForm({
-    title: `Snapshot ${volume}`,
+    title: `Snapshot ${volume.name}`,
     content: snapshotNameField("The snapshot is instant, and hosts can keep writing."),
     submit: "Create snapshot",
+    check: unchanged("volumes", volume),
     change: ({ name }) => ({
       method: "POST",
       url: "/v1/snapshots",
-      body: /** @satisfies {CreateSnapshot} */ ({ volumes: [volume], name }),
+      body: /** @satisfies {CreateSnapshot} */ ({ name, volumes: [volumeId(volume)] }),
     }),
-    confirmation: ({ name }) => `Created snapshot ${volume}@${name}.`,
+    confirmation: ({ name }) => `Created snapshot ${volume.name}@${name}.`,
   });
 }
+
+/** @typedef {{ text: string, name: string, url: string, check: () => Promise<void> }} Source of a clone */
 
 /**
  * @param {Volume} volume a mirror's copy can be cloned only from a snapshot
  * @param {Snapshot[]} snapshots
  */
-export function cloneVolume({ name, standbyOf }, snapshots) {
-  const present = standbyOf ? [] : [{ value: "", text: "The volume as it is now" }];
-  openCloneForm(name, [...present, ...snapshots.map(snapshotChoice)]);
+export function cloneVolume(volume, snapshots) {
+  const present = {
+    text: "The volume as it is now",
+    name: volume.name,
+    url: path`/v1/volumes/${volumeId(volume)}`,
+    check: unchanged("volumes", volume),
+  };
+  openCloneForm(volume.name, [...(volume.standbyOf ? [] : [present]), ...snapshots.map(snapshotSource)]);
 }
 
 /** @param {Snapshot} snapshot */
 export function cloneSnapshot(snapshot) {
-  openCloneForm(snapshot.volume, [snapshotChoice(snapshot)]);
+  openCloneForm(snapshot.volume, [snapshotSource(snapshot)]);
 }
 
-/** @param {Snapshot} snapshot */
-function snapshotChoice({ name, created }) {
-  return { value: name, text: `Snapshot ${name} (${time(created)})` };
+/**
+ * @param {Snapshot} snapshot
+ * @returns {Source}
+ */
+function snapshotSource(snapshot) {
+  return {
+    text: `Snapshot ${snapshot.name} (${time(snapshot.created)})`,
+    name: `${snapshot.volume}@${snapshot.name}`,
+    url: snapshotUrl(snapshot),
+    check: snapshotsUnchanged(snapshot),
+  };
 }
 
 /**
  * @param {string} volume
- * @param {{ value: string, text: string }[]} choices a snapshot's name, or "" for the volume; the first is preselected
+ * @param {Source[]} sources the first is preselected
  */
-function openCloneForm(volume, choices) {
+function openCloneForm(volume, sources) {
+  const choices = sources.map(({ text }, index) => ({ value: String(index), text }));
   openForm({
     title: `Clone ${volume}`,
     content: [
       textField("Name of the clone", "name", { hint: "It is writable at once, and shares unchanged data." }),
-      selectField("From", "snapshot", choices),
+      selectField("From", "source", choices),
     ],
     submit: "Clone",
-    change: ({ name, snapshot }) => ({
+    check: ({ source }) => sources[Number(source)].check(),
+    change: ({ name, source }) => ({
       method: "POST",
-      url: snapshot ? path`/v1/volumes/${volume}/snapshots/${snapshot}/clone` : path`/v1/volumes/${volume}/clone`,
+      url: `${sources[Number(source)].url}/clone`,
       body: /** @satisfies {CloneVolume} */ ({ name }),
     }),
-    confirmation: ({ name, snapshot }) => `Cloned ${volume}${snapshot ? `@${snapshot}` : ""} as ${name}.`,
+    confirmation: ({ name, source }) => `Cloned ${sources[Number(source)].name} as ${name}.`,
     next: ({ name }) => volumeLink(name),
   });
 }
 
 /** @param {Snapshot} snapshot */
-export function lockSnapshot({ volume, name }) {
+export function lockSnapshot(snapshot) {
+  const { volume, name } = snapshot;
   openForm({
     title: `Lock ${volume}@${name}`,
     content: lockField(),
     submit: "Lock",
+    check: snapshotsUnchanged(snapshot),
     change: ({ span }) => ({
       method: "PUT",
-      url: path`/v1/volumes/${volume}/snapshots/${name}/lock`,
+      url: `${snapshotUrl(snapshot)}/lock`,
       body: /** @satisfies {LockSnapshot} */ ({ seconds: parseSeconds(span) }),
     }),
     confirmation: () => `Locked snapshot ${volume}@${name}.`,
@@ -94,20 +118,23 @@ export function lockSnapshot({ volume, name }) {
 }
 
 /** @param {Snapshot} snapshot */
-export function deleteSnapshot({ volume, name, created, ownBytes }) {
+export function deleteSnapshot(snapshot) {
+  const { volume, name, created, ownBytes } = snapshot;
   openForm({
     title: `Delete ${volume}@${name}`,
     content: html`<p>The volume's state of ${time(created)} will be lost. This cannot be undone.</p>
       ${ownBytes == null ? nothing : html`<p>This frees ${bytes(ownBytes)} of each replica.</p>`}`,
     submit: "Delete",
     isDestructive: true,
-    change: () => ({ method: "DELETE", url: path`/v1/volumes/${volume}/snapshots/${name}` }),
+    check: snapshotsUnchanged(snapshot),
+    change: () => ({ method: "DELETE", url: snapshotUrl(snapshot) }),
     confirmation: () => `Deleted snapshot ${volume}@${name}.`,
   });
 }
 
 /** @param {Snapshot} snapshot */
-export async function rollBack({ volume, name, created }) {
+export async function rollBack(snapshot) {
+  const { volume, name, created } = snapshot;
   const hosts = await connectedHostsNotice([volume], "Unmount the volume there first.");
   openConfirmation({
     verb: "Roll back",
@@ -115,7 +142,8 @@ export async function rollBack({ volume, name, created }) {
     effect: html`${hosts}<p>The volume returns to its state of ${time(created)}. A new snapshot keeps its present contents.</p>`,
     typedName: volume,
     isDestructive: true,
-    change: { method: "POST", url: path`/v1/volumes/${volume}/snapshots/${name}/rollback`, body: {} },
+    check: snapshotsUnchanged(snapshot),
+    change: { method: "POST", url: `${snapshotUrl(snapshot)}/rollback`, body: {} },
     done: "Rolled back",
   });
 }

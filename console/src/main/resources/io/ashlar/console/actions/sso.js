@@ -1,10 +1,11 @@
 // Forms for single sign-on.
 
-/** @import { SsoGrant, SsoSettings } from "contract" */
+/** @import { SsoGrant, SsoOffer, SsoSettings } from "contract" */
 import { authoritiesField, linesField, sideBySide, textField } from "../components/fields.js";
 import { openConfirmation, openForm } from "../components/form.js";
 import { ApiError, request } from "../core/api.js";
 import { duration } from "../core/format.js";
+import { staleError } from "../core/objects.js";
 import { parseSeconds } from "../core/parse.js";
 
 const SETTINGS = "/v1/sso/settings";
@@ -21,10 +22,22 @@ function parseGrant(line) {
   return { group, role, project };
 }
 
-/** @param {boolean} isOn */
-export async function editSso(isOn) {
-  /** @type {SsoSettings} */
-  const settings = isOn ? await request("GET", SETTINGS) : {};
+/** @returns {Promise<SsoSettings>} empty while it is off */
+async function loadSettings() {
+  /** @type {SsoOffer} */
+  const { isOn } = await request("GET", "/v1/sso");
+  return isOn ? request("GET", SETTINGS) : {};
+}
+
+/** @param {SsoSettings} shown */
+async function requireUnchanged(shown) {
+  if (JSON.stringify(await loadSettings()) !== JSON.stringify(shown)) {
+    throw staleError("single sign-on", "changed or turned off");
+  }
+}
+
+export async function editSso() {
+  const settings = await loadSettings();
   const grants = (settings.grants ?? []).map(({ group, role, project }) =>
     project ? `${group}=${role}:${project}` : `${group}=${role}`,
   );
@@ -56,6 +69,7 @@ export async function editSso(isOn) {
       authoritiesField(settings.caCertificates),
     ],
     submit: "Save",
+    check: () => requireUnchanged(settings),
     change: (values) => ({
       method: "PUT",
       url: SETTINGS,
@@ -75,11 +89,13 @@ export async function editSso(isOn) {
   });
 }
 
-export function turnSsoOff() {
+export async function turnSsoOff() {
+  const settings = await loadSettings();
   openConfirmation({
     verb: "Turn off",
     subject: "single sign-on",
     effect: "Nobody can sign in through the provider. Sessions last until they expire or are revoked.",
+    check: () => requireUnchanged(settings),
     change: { method: "DELETE", url: SETTINGS },
     done: "Turned off",
   });

@@ -1,26 +1,23 @@
 // Forms that create and revoke API tokens.
 
-/** @import { CreateToken, Project, Token } from "contract" */
+/** @import { CreateToken } from "contract" */
 import { checkboxField, selectField, textField } from "../components/fields.js";
 import { openForm } from "../components/form.js";
-import { path, request } from "../core/api.js";
+import { path } from "../core/api.js";
 import { html, nothing } from "../core/libraries.js";
+import { list, unchangedFromNow } from "../core/objects.js";
 import { parseSeconds } from "../core/parse.js";
 import { login } from "../core/session.js";
 
-/** Not a valid name of a project. */
-const NO_PROJECT = "*";
-
 export async function createToken() {
-  /** @type {Project[]} */
-  const projects = await request("GET", "/v1/projects");
+  const projects = await list("projects");
   openForm({
     title: "Create a token",
     content: [
       textField("Name", "name", { hint: "The audit log shows it for each change." }),
       selectField("Role", "role", [{ value: "viewer" }, { value: "operator" }, { value: "admin" }]),
       selectField("Project", "project", [
-        { value: NO_PROJECT, text: "The whole cluster" },
+        { value: "", text: "The whole cluster" },
         ...projects.map(({ name }) => ({ value: name })),
       ]),
       textField("Expires after", "lifetime", { value: "90 d", isOptional: true, hint: "Empty for never." }),
@@ -32,7 +29,7 @@ export async function createToken() {
       body: /** @satisfies {CreateToken} */ ({
         name,
         role,
-        project: project === NO_PROJECT ? undefined : project,
+        project: project || undefined,
         lifetimeSeconds: parseSeconds(lifetime),
       }),
     }),
@@ -43,8 +40,7 @@ export async function createToken() {
 
 /** @param {string} name */
 export async function revokeToken(name) {
-  /** @type {Token[]} */
-  const all = await request("GET", "/v1/tokens");
+  const all = await list("tokens");
   const revoked = new Set([name]);
   for (const creator of revoked) {
     for (const created of all.filter(({ createdBy }) => createdBy === creator)) {
@@ -68,6 +64,7 @@ export async function revokeToken(name) {
     ],
     submit: "Revoke",
     isDestructive: true,
+    check: await unchangedFromNow("tokens", name),
     change: ({ keep }) => ({ method: "DELETE", url: path`/v1/tokens/${name}` + (keep ? "?keepCreated=true" : "") }),
     confirmation: () => `Revoked token ${name}.`,
   });

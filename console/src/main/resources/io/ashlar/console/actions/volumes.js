@@ -1,12 +1,13 @@
-// Forms that create, resize, delete and restore volumes.
+// Forms that create, rename, resize, delete and restore volumes.
 
-/** @import { CreateVolume, Pool, ResizeVolume, RestoreVolume, Settings, TrashedVolume, Volume } from "contract" */
+/** @import { CreateVolume, Pool, RenameVolume, ResizeVolume, RestoreVolume, Settings, TrashedVolume, Volume } from "contract" */
 import { connectedHostsNotice } from "../components/connected.js";
 import { checkboxField, selectField, textField } from "../components/fields.js";
 import { openConfirmation, openForm } from "../components/form.js";
-import { path, request } from "../core/api.js";
+import { ApiError, path, request } from "../core/api.js";
 import { count, duration, exactBytes, time } from "../core/format.js";
 import { html } from "../core/libraries.js";
+import { unchanged, volumeId } from "../core/objects.js";
 import { volumeLink } from "../core/router.js";
 
 export const DELETION_EFFECT = "The next read or write there will fail. Detach the volume first.";
@@ -34,7 +35,30 @@ export function createVolume(pools) {
 }
 
 /** @param {Volume} volume */
-export function resizeVolume({ name, bytes }) {
+export function renameVolume(volume) {
+  openForm({
+    title: `Rename ${volume.name}`,
+    content: textField("New name", "name", { value: volume.name, hint: "Hosts keep their device and its WWN." }),
+    submit: "Rename",
+    check: unchanged("volumes", volume),
+    change: ({ name }) => {
+      if (name === volume.name) {
+        throw new ApiError("invalid", "the volume has this name already", "enter another, or close the form");
+      }
+      return {
+        method: "PUT",
+        url: path`/v1/volumes/${volumeId(volume)}/name`,
+        body: /** @satisfies {RenameVolume} */ ({ name }),
+      };
+    },
+    confirmation: ({ name }) => `Renamed ${volume.name} to ${name}.`,
+    next: ({ name }) => volumeLink(name),
+  });
+}
+
+/** @param {Volume} volume */
+export function resizeVolume(volume) {
+  const { name, bytes } = volume;
   openForm({
     title: `Resize ${name}`,
     content: textField("New size", "size", {
@@ -42,11 +66,17 @@ export function resizeVolume({ name, bytes }) {
       hint: "Hosts can keep using it while it grows. To shrink it, use 'ashlar volume resize'.",
     }),
     submit: "Resize",
-    change: ({ size }) => ({
-      method: "PATCH",
-      url: path`/v1/volumes/${name}`,
-      body: /** @satisfies {ResizeVolume} */ ({ size }),
-    }),
+    check: unchanged("volumes", volume),
+    change: ({ size }) => {
+      if (size === exactBytes(bytes)) {
+        throw new ApiError("invalid", "the volume has this size already", "enter a larger one, or close the form");
+      }
+      return {
+        method: "PATCH",
+        url: path`/v1/volumes/${volumeId(volume)}`,
+        body: /** @satisfies {ResizeVolume} */ ({ size }),
+      };
+    },
     confirmation: ({ size }) => `Resized ${name} to ${size}.`,
   });
 }
@@ -60,14 +90,16 @@ export async function fateOfDeleted() {
 }
 
 /** @param {Volume} volume */
-export async function deleteVolume({ name }) {
+export async function deleteVolume(volume) {
+  const { name } = volume;
   const [hosts, fate] = await Promise.all([connectedHostsNotice([name], DELETION_EFFECT), fateOfDeleted()]);
   openConfirmation({
     verb: "Delete",
     subject: `volume ${name}`,
     effect: [hosts, fate],
     typedName: name,
-    change: { method: "DELETE", url: path`/v1/volumes/${name}` },
+    check: unchanged("volumes", volume),
+    change: { method: "DELETE", url: path`/v1/volumes/${volumeId(volume)}` },
     done: "Deleted",
     next: "#/volumes",
   });

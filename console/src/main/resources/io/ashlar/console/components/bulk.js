@@ -1,15 +1,16 @@
 // A modal form that makes a change to several objects, one after the other, and lists those that fail.
 
 /** @import { Change, Values } from "./form.js" */
-import { ApiError, request } from "../core/api.js";
-import { count, number, sentence } from "../core/format.js";
+import { ApiError } from "../core/api.js";
+import { count, number } from "../core/format.js";
 import { html, nothing, render } from "../core/libraries.js";
 import { refresh } from "../core/polling.js";
 import { closeDialogs, newDialog } from "./dialog.js";
 import { textField } from "./fields.js";
-import { formValues, IdempotencyKeys } from "./form.js";
+import { formValues } from "./form.js";
+import { Sender } from "./sender.js";
 import { showSuccess, showToast } from "./toast.js";
-import { errorNotice } from "./widgets.js";
+import { errorNotice, errorText } from "./widgets.js";
 
 /** After these, the next object would fail too, and perhaps only after a long wait. */
 const CLUSTER_ERRORS = ["unreachable", "out_of_touch", "unknown_outcome", "unauthenticated"];
@@ -21,9 +22,11 @@ const CLUSTER_ERRORS = ["unreachable", "out_of_touch", "unknown_outcome", "unaut
  * @property {string} done the verb in the past tense
  * @property {string} noun in the singular
  * @property {Subject[]} subjects
+ * @property {(subject: Subject) => string} [label] by default its name
  * @property {unknown} content its fields and explanations
  * @property {boolean} [isDestructive]
  * @property {boolean} [needsTyping] whether the user must type the verb and the number to confirm
+ * @property {(subjects: Subject[], values: Values) => Promise<unknown>} [check] runs before the first change, and may refuse all
  * @property {(subject: Subject, values: Values) => Change | undefined} change none if there is nothing to do; may throw an ApiError
  */
 
@@ -39,17 +42,17 @@ export function openBulkForm(definition) {
 /**
  * All of them, since the user is about to confirm.
  *
- * @param {{ name: string }[]} subjects
+ * @param {string[]} names
  */
-export function nameList(subjects) {
-  return html`<div class="checklist" tabindex="0">${subjects.map(({ name }) => html`<span class="chip">${name}</span> `)}</div>`;
+export function nameList(names) {
+  return html`<div class="checklist" tabindex="0">${names.map((name) => html`<span class="chip">${name}</span> `)}</div>`;
 }
 
 /** @template {{ name: string }} Subject */
 class BulkForm {
   #definition;
   #dialog = newDialog();
-  #keys = new IdempotencyKeys();
+  #sender = new Sender();
   #isPending = false;
   /** @type {(import("./form.js").Answer | null)[]} */
   #answers = [];
@@ -71,6 +74,11 @@ class BulkForm {
     this.#dialog.showModal();
   }
 
+  /** @param {Subject} subject */
+  #label(subject) {
+    return this.#definition.label?.(subject) ?? subject.name;
+  }
+
   get #phrase() {
     const { verb, subjects } = this.#definition;
     return `${verb.toLowerCase()} ${subjects.length}`;
@@ -87,9 +95,10 @@ class BulkForm {
     render(
       html`<form @submit=${(/** @type {SubmitEvent} */ event) => this.#submit(event)}>
         <h2 id="form-title">${verb} ${count(subjects.length, noun)}</h2>
-        ${nameList(subjects)} ${content}
+        ${nameList(subjects.map((subject) => this.#label(subject)))} ${content}
         ${needsTyping ? textField(`Type ${this.#phrase} to confirm`, "typed") : nothing} ${errorNotice(this.#error)}
         ${hasBegun ? html`<p role="status">${this.#summary}</p>` : nothing} ${this.#failureList()}
+        ${this.#sender.overrideFields()}
         <div class="actions">
           <button type="button" @click=${() => this.#dialog.close()}>${this.#isPending ? "Stop" : hasBegun ? "Close" : "Cancel"}</button>
           <button type="submit" class=${isDestructive ? "primary danger" : "primary"} aria-disabled=${this.#isPending}>
@@ -104,10 +113,7 @@ class BulkForm {
   #failureList() {
     return this.#failures.length > 0
       ? html`<div class="notice critical failures" role="alert" tabindex="0">
-          ${this.#failures.map(
-            ({ name, error }) =>
-              html`<p><strong>${name}:</strong> ${sentence(error.message)} ${sentence(error.remedy)}</p>`,
-          )}
+          ${this.#failures.map(({ name, error }) => html`<p><strong>${name}:</strong> ${errorText(error)}</p>`)}
         </div>`
       : nothing;
   }
@@ -121,10 +127,18 @@ class BulkForm {
     this.#isPending = true;
     this.#error = undefined;
     try {
-      await this.#run(this.#changes(formValues(event)));
+      const values = formValues(event);
+      const changes = this.#changes(values);
+      this.#render();
+      await this.#definition.check?.(
+        changes.map(({ subject }) => subject),
+        values,
+      );
+      await this.#run(changes, values);
       this.#onEnd();
     } catch (error) {
       this.#error = ApiError.of(error);
+      refresh();
     }
     this.#isPending = false;
     this.#render();
@@ -146,8 +160,11 @@ class BulkForm {
     return changes;
   }
 
-  /** @param {{ subject: Subject, change: Change }[]} changes */
-  async #run(changes) {
+  /**
+   * @param {{ subject: Subject, change: Change }[]} changes
+   * @param {Values} values
+   */
+  async #run(changes, values) {
     this.#progress = { done: this.#finished.size, total: this.#finished.size + changes.length };
     this.#failures = [];
     for (const { subject, change } of changes) {
@@ -156,13 +173,12 @@ class BulkForm {
       }
       this.#render();
       try {
-        const options = { body: change.body, idempotencyKey: this.#keys.of(change) };
-        this.#answers.push(await request(change.method, change.url, options));
+        this.#answers.push(...[await this.#sender.send(change, values)].flat());
         this.#finished.add(subject);
         this.#progress.done++;
       } catch (thrown) {
         const error = ApiError.of(thrown);
-        this.#failures.push({ name: subject.name, error });
+        this.#failures.push({ name: this.#label(subject), error });
         if (CLUSTER_ERRORS.includes(error.code)) {
           return;
         }

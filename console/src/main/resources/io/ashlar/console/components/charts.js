@@ -1,7 +1,7 @@
 // Charts over time: of IOPS, throughput and latency, and of capacity.
 
 /** @import { Rates } from "../core/activity.js" */
-import { bytes, bytesPerSecond, millis, number, SECONDS, time } from "../core/format.js";
+import { bytes, bytesPerSecond, millis, number, SECONDS, time, timeWithoutZone } from "../core/format.js";
 import { html, uPlot } from "../core/libraries.js";
 import { theme } from "../core/theme.js";
 
@@ -229,7 +229,7 @@ function betweenGaps(values) {
  * @param {number} step between two ticks
  */
 function tickText(seconds, step) {
-  const [date, clock] = time(seconds * 1000).split(" ");
+  const [date, clock] = timeWithoutZone(seconds * 1000).split(" ");
   if (step < SECONDS.min) {
     return clock;
   }

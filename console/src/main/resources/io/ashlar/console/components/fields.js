@@ -1,9 +1,8 @@
 // The fields of forms.
 
-/** @import { Volume } from "contract" */
-import { request } from "../core/api.js";
 import { duration, exactBytes, periodOffset } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
+import { list, volumeId } from "../core/objects.js";
 import { compare } from "./table.js";
 
 /**
@@ -30,16 +29,41 @@ export function textField(label, name, { value, hint, isOptional, isSecret, patt
   </div>`;
 }
 
+/** @typedef {{ value: string, text?: string }} Choice */
+
 /**
  * @param {string} label
  * @param {string} name
- * @param {{ value: string, text?: string }[]} choices one with an empty value cannot be submitted
+ * @param {Choice[]} choices
  * @param {string} [selected] the first if absent
  */
 export function selectField(label, name, choices, selected) {
+  return select(label, name, choices, selected, false);
+}
+
+/**
+ * A choice without a default.
+ *
+ * @param {string} label
+ * @param {string} name
+ * @param {Choice[]} choices
+ * @param {string} [selected]
+ */
+export function choiceField(label, name, choices, selected) {
+  return select(label, name, [{ value: "", text: "Choose…" }, ...choices], selected, true);
+}
+
+/**
+ * @param {string} label
+ * @param {string} name
+ * @param {Choice[]} choices
+ * @param {string | undefined} selected
+ * @param {boolean} isRequired whether the browser refuses a first choice with an empty value
+ */
+function select(label, name, choices, selected, isRequired) {
   return html`<div class="field">
     <label for="field-${name}">${label}</label>
-    <select id="field-${name}" name=${name} required>
+    <select id="field-${name}" name=${name} ?required=${isRequired}>
       ${choices.map(({ value, text }) => html`<option value=${value} ?selected=${value === selected}>${text ?? value}</option>`)}
     </select>
   </div>`;
@@ -80,12 +104,7 @@ export function linesField(label, name, { value, hint, isOptional }) {
  */
 export function namesField(label, name, objects, selected) {
   const choices = objects.map((each) => ({ value: each.name }));
-  return selectField(
-    label,
-    name,
-    choices.length === 1 ? choices : [{ value: "", text: "Choose…" }, ...choices],
-    selected,
-  );
+  return (choices.length === 1 ? selectField : choiceField)(label, name, choices, selected);
 }
 
 /**
@@ -93,8 +112,8 @@ export function namesField(label, name, objects, selected) {
  *
  * @param {string} label
  * @param {string} name
- * @param {string[]} choices
- * @param {string[]} checked these need not be among the choices
+ * @param {Required<Choice>[]} choices
+ * @param {string[]} checked their values
  */
 export function checklistField(label, name, choices, checked) {
   /** @param {{ target: HTMLInputElement }} event */
@@ -105,26 +124,30 @@ export function checklistField(label, name, choices, checked) {
   };
   /** @param {KeyboardEvent} event Enter would submit the form */
   const ignoreEnter = (event) => event.key === "Enter" && event.preventDefault();
-  /** @param {string} value */
-  const box = (value) =>
-    html`<label class="checkbox"><input type="checkbox" name=${name} value=${value} ?checked=${checked.includes(value)}>${value}</label>`;
+  /** @param {Required<Choice>} choice */
+  const box = ({ value, text }) =>
+    html`<label class="checkbox"><input type="checkbox" name=${name} value=${value} ?checked=${checked.includes(value)}>${text}</label>`;
+  const sorted = choices.toSorted(
+    (a, b) => Number(checked.includes(b.value)) - Number(checked.includes(a.value)) || compare(a.text, b.text),
+  );
   return html`<fieldset class="field">
     <legend>${label}</legend>
     <input type="search" aria-label="Filter" placeholder="Filter" @input=${filter} @keydown=${ignoreEnter}>
-    <div class="checklist">${[...new Set([...checked, ...choices.toSorted(compare)])].map(box)}</div>
+    <div class="checklist">${sorted.map(box)}</div>
   </fieldset>`;
 }
 
-/** @param {string[]} [checked] */
+/**
+ * Its values are ids. A checked volume that is not listed, as one in the trash, keeps its name.
+ *
+ * @param {string[]} [checked] names
+ */
 export async function volumesField(checked = []) {
-  /** @type {Volume[]} */
-  const volumes = await request("GET", "/v1/volumes");
-  return checklistField(
-    "Volumes",
-    "volumes",
-    volumes.map(({ name }) => name),
-    checked,
-  );
+  const ids = new Map((await list("volumes")).map((volume) => [volume.name, volumeId(volume)]));
+  /** @param {string} name */
+  const value = (name) => ids.get(name) ?? name;
+  const choices = [...new Set([...checked, ...ids.keys()])].map((name) => ({ value: value(name), text: name }));
+  return checklistField("Volumes", "volumes", choices, checked.map(value));
 }
 
 /** @param {{ everySeconds: number, atSeconds: number }} period */

@@ -25,7 +25,8 @@ export function manualLink() {
 export function shell(sections, route) {
   const { session } = route;
   const { token, role, project } = session.identity;
-  const { node, clusterName } = session.local.data ?? {};
+  const { clusterName } = session;
+  const node = session.local.data?.node;
   return html`<header>
       <div class="header-row">
         ${brand()}

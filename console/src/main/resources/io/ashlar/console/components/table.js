@@ -61,7 +61,7 @@ export class Table {
     const first = this.#page * pageRows;
     const shown = rows.slice(first, first + pageRows);
     const range = `${number(first + 1)}–${number(first + shown.length)} of ${number(rows.length)}`;
-    return html`<div class="table-tools">${this.#search()}${this.#bulkTools(selected, rows)}${pageCount > 1 ? this.#pager(range, pageCount) : nothing}</div>
+    return html`<div class="table-tools">${this.#search()}${this.#sortMenu()}${this.#bulkTools(selected, rows)}${pageCount > 1 ? this.#pager(range, pageCount) : nothing}</div>
       ${shown.length > 0 ? this.#table(shown) : placeholder(`No ${noun} match the search.`)}`;
   }
 
@@ -171,6 +171,40 @@ export class Table {
       : nothing;
   }
 
+  /** For a phone, where the table has no headers. */
+  #sortMenu() {
+    const { noun, columns } = this.#definition;
+    const orders = columns
+      .filter(({ sortKey }) => sortKey)
+      .flatMap((column) => [false, true].map((isDescending) => ({ column, isDescending })));
+    /** @param {{ target: HTMLSelectElement }} event */
+    const onChange = ({ target }) => {
+      const order = orders[target.selectedIndex - 1];
+      this.#sort(order?.column, order?.isDescending ?? false);
+    };
+    /** @param {(typeof orders)[number]} order */
+    const option = ({ column, isDescending }) =>
+      html`<option .selected=${column === this.#sortColumn && isDescending === this.#isDescending}>
+        ${column.title}, ${isDescending ? "descending" : "ascending"}
+      </option>`;
+    return orders.length > 0
+      ? html`<select class="sort" aria-label="Sort ${noun}" @change=${onChange}>
+          <option>Sort by…</option>
+          ${orders.map(option)}
+        </select>`
+      : nothing;
+  }
+
+  /**
+   * @param {Column<Row> | undefined} column
+   * @param {boolean} isDescending
+   */
+  #sort(column, isDescending) {
+    this.#sortColumn = column;
+    this.#isDescending = isDescending;
+    this.#show(0);
+  }
+
   /**
    * @param {string} range
    * @param {number} pageCount
@@ -220,11 +254,7 @@ export class Table {
   #header(column, rows) {
     const isSorted = column === this.#sortColumn;
     const order = this.#isDescending ? "descending" : "ascending";
-    const sort = () => {
-      this.#isDescending = isSorted ? !this.#isDescending : column.kind === "number";
-      this.#sortColumn = column;
-      this.#show(0);
-    };
+    const sort = () => this.#sort(column, isSorted ? !this.#isDescending : column.kind === "number");
     const title = column.sortKey
       ? html`<button type="button" @click=${sort}>${column.title}</button>`
       : html`<span>${column.title}</span>`;

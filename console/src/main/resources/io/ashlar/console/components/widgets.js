@@ -29,6 +29,7 @@ const TONES = {
   CRITICAL: "critical",
   UNAVAILABLE: "critical",
   FAILED: "critical",
+  STALLED: "critical",
   MISMATCH: "critical",
   "SPLIT-BRAIN": "critical",
 };
@@ -114,9 +115,13 @@ async function reportingErrors(run) {
   try {
     await run();
   } catch (thrown) {
-    const { message, remedy } = ApiError.of(thrown);
-    showToast(`${sentence(message)} ${sentence(remedy)}`, "critical");
+    showToast(errorText(ApiError.of(thrown)), "critical");
   }
+}
+
+/** @param {ApiError} error */
+export function errorText({ message, remedy }) {
+  return `${sentence(message)} ${sentence(remedy)}`;
 }
 
 /** @param {ApiError | undefined} error */

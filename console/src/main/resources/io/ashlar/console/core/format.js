@@ -1,5 +1,7 @@
 // Numbers, sizes and times as text.
 
+import { inConsoleTerms } from "./wording.js";
+
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
 /** @type {Record<string, number>} */
 export const SECONDS = { s: 1, min: 60, h: 3600, d: 86_400 };
@@ -90,7 +92,7 @@ export function millis(value) {
 }
 
 /**
- * In the browser's time zone, such as 2026-03-01 14:05:09.
+ * In the browser's time zone, such as 2026-03-01 14:05:09 UTC+1.
  *
  * @param {string | number | null | undefined} instant
  */
@@ -98,6 +100,14 @@ export function time(instant) {
   if (instant == null) {
     return ABSENT;
   }
+  const offset = -new Date(instant).getTimezoneOffset();
+  const [hours, minutes] = [Math.trunc(Math.abs(offset) / 60), Math.abs(offset) % 60];
+  const zone = offset === 0 ? "" : `${offset > 0 ? "+" : "-"}${hours}${minutes ? `:${minutes}` : ""}`;
+  return `${timeWithoutZone(instant)} UTC${zone}`;
+}
+
+/** @param {string | number} instant */
+export function timeWithoutZone(instant) {
   const date = new Date(instant);
   const shifted = new Date(date.getTime() - date.getTimezoneOffset() * 60_000);
   return shifted.toISOString().slice(0, 19).replace("T", " ");
@@ -118,7 +128,7 @@ export function words(constant) {
  * @param {string} text
  */
 export function sentence(text) {
-  return capitalized(text) + (/[.!?]$/.test(text) ? "" : ".");
+  return capitalized(inConsoleTerms(text)) + (/[.!?]$/.test(text) ? "" : ".");
 }
 
 /** @param {string} text */

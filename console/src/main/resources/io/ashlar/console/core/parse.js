@@ -45,3 +45,11 @@ export function parseSeconds(text) {
 export function parseList(text) {
   return (text ?? "").split(/[\s,]+/).filter(Boolean);
 }
+
+/** @param {string | undefined} text the value of a checklist, in which at least one must be checked */
+export function parseVolumes(text) {
+  if (!text) {
+    throw new ApiError("invalid", "no volume is selected", "select at least one");
+  }
+  return parseList(text);
+}

@@ -1,6 +1,6 @@
 // Who is logged in, and what every page needs to know of the node that serves the console.
 
-/** @import { HealthReport, Identity, Local, Node } from "contract" */
+/** @import { HealthReport, Identity, Local, Node, Settings } from "contract" */
 /** @import { Resource } from "./polling.js" */
 import { ApiError, onUnauthenticated, request, token } from "./api.js";
 import { Poller } from "./polling.js";
@@ -9,12 +9,12 @@ import { complete, goToProvider, isOffered } from "./sso.js";
 
 /** A node describes itself without asking others, so one that takes this long hangs or is cut off. */
 const LOCAL_TIMEOUT_MILLIS = 8000;
-const NODES_PAUSE_MILLIS = 60_000;
+const SLOW_PAUSE_MILLIS = 60_000;
 
 export class Session {
   #poller = new Poller();
   /** @type {Resource<Node[]>} only for their addresses, in case this node fails */
-  nodes = this.#poller.poll("/v1/nodes", { pauseMillis: NODES_PAUSE_MILLIS });
+  nodes = this.#poller.poll("/v1/nodes", { pauseMillis: SLOW_PAUSE_MILLIS });
 
   /** @param {Identity} identity */
   constructor(identity) {
@@ -26,6 +26,12 @@ export class Session {
     });
     /** @type {Resource<HealthReport>} */
     this.health = identity.project ? {} : this.#poller.poll("/v1/health");
+    /** @type {Resource<Settings>} only for the cluster's name */
+    this.settings = identity.project ? this.#poller.poll("/v1/settings", { pauseMillis: SLOW_PAUSE_MILLIS }) : {};
+  }
+
+  get clusterName() {
+    return this.local.data?.clusterName ?? this.settings.data?.name;
   }
 
   get isReachable() {

@@ -10,12 +10,20 @@ const AGE_SECONDS_UNMENTIONED = 60;
 
 /**
  * @param {Poller} poller
- * @param {string} [volume] only this one, with its snapshots
  * @returns {Resource<Usage>}
  */
-export function pollUsage(poller, volume) {
-  const query = volume === undefined ? "" : `?volume=${encodeURIComponent(volume)}&snapshots=true`;
-  return poller.poll(`/v1/usage${query}`, { pauseMillis: PAUSE_MILLIS });
+export function pollUsage(poller) {
+  return poller.poll("/v1/usage", { pauseMillis: PAUSE_MILLIS });
+}
+
+/**
+ * @param {Poller} poller
+ * @param {string} [volume] all if absent
+ * @returns {Resource<Usage>}
+ */
+export function pollSnapshotUsage(poller, volume) {
+  const query = volume === undefined ? "" : `&volume=${encodeURIComponent(volume)}`;
+  return poller.poll(`/v1/usage?snapshots=true${query}`, { pauseMillis: PAUSE_MILLIS });
 }
 
 /**

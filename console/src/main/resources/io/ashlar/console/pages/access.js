@@ -49,7 +49,7 @@ const projectsTable = new Table({
       title: "Actions",
       kind: "buttons",
       cell: (project) => [
-        action("Quotas", () => editQuotas(project), { subject: project.name, needsAdmin: true }),
+        action("Quotas", () => editQuotas(project.name), { subject: project.name, needsAdmin: true }),
         action("Delete", () => deleteProject(project.name), {
           subject: project.name,
           needsAdmin: true,

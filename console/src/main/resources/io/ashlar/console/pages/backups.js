@@ -5,6 +5,7 @@
 /** @import { Page } from "../core/router.js" */
 import { deletePolicy, editPolicy, runPolicy, verifyPolicy } from "../actions/policies.js";
 import { addRepository, checkRepository, deleteRepository, pruneRepository } from "../actions/repositories.js";
+import { stallOf } from "../components/stalls.js";
 import { Table } from "../components/table.js";
 import {
   action,
@@ -16,6 +17,7 @@ import {
   chips,
   pageHeading,
   remark,
+  stateBadge,
   volumeAnchor,
 } from "../components/widgets.js";
 import { bytes, count, time } from "../core/format.js";
@@ -54,7 +56,7 @@ const policiesTable = new Table({
           subject: policy.name,
           disabledReason: policy.last ? undefined : "It has no backup yet",
         }),
-        action("Edit", () => editPolicy(policy), { subject: policy.name }),
+        action("Edit", () => editPolicy(policy.name), { subject: policy.name }),
         action("Delete", () => deletePolicy(policy.name), { subject: policy.name, style: "danger" }),
       ],
     },
@@ -88,6 +90,7 @@ const restoresTable = new Table({
   columns: [
     { title: "Volume", cell: ({ volume }) => volumeAnchor(volume) },
     { title: "From", kind: "text", cell: ({ source }) => source },
+    { title: "State", kind: "text", cell: restoreState },
     { title: "Filled", kind: "text", cell: ({ percent }) => html`${percent}%${bar(percent, 100)}` },
   ],
 });
@@ -115,13 +118,20 @@ export function backupsPage({ poller }) {
   };
 }
 
+/** @param {Fill} restore */
+function restoreState({ volume }) {
+  const stall = stallOf(volume);
+  return stall ? [stateBadge("STALLED"), remark(stall.message)] : badge("Filling", "info");
+}
+
 /** @param {BackupPolicy} policy */
 function volumesOf({ volumes, selectedVolumes }) {
   return [...volumes, ...(selectedVolumes ?? [])];
 }
 
 /** @param {BackupPolicy} policy */
-function policyState({ error, task, isRequested, isVerifying, last, damaged, lostVolumes }) {
+function policyState(policy) {
+  const { error, task, isRequested, isVerifying, last, damaged, lostVolumes } = policy;
   if (error) {
     return [badge("Failing", "critical"), remark(error)];
   }
@@ -134,6 +144,9 @@ function policyState({ error, task, isRequested, isVerifying, last, damaged, los
   }
   if (lostVolumes) {
     return [badge("Volumes lost", "warning"), remark(`Not backed up: ${lostVolumes.join(", ")}`)];
+  }
+  if (volumesOf(policy).length === 0) {
+    return badge("Selects no volume", "warning");
   }
   if (isRequested || isVerifying) {
     return badge("Waiting", "info");

@@ -5,7 +5,7 @@
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
 import { addNqn, deleteHost, fenceHost, removeNqn, unfenceHost } from "../actions/hosts.js";
-import { unmapVolume } from "../actions/mappings.js";
+import { unmapFromHost } from "../actions/mappings.js";
 import { hasSecret, removeSecret, SECRET_KINDS, setSecret } from "../actions/secrets.js";
 import { Table } from "../components/table.js";
 import { action, badge, card, ifFound, loaded, pageHeading, volumeAnchor } from "../components/widgets.js";
@@ -91,9 +91,7 @@ function mappingsTable() {
         title: "Actions",
         kind: "buttons",
         cell: ({ host, volume, group }) =>
-          group
-            ? `From host group ${group}`
-            : action("Unmap", () => unmapVolume(volume, { kind: "host", name: host }), { subject: volume }),
+          group ? `From host group ${group}` : action("Unmap", () => unmapFromHost(host, volume), { subject: volume }),
       },
     ],
   });

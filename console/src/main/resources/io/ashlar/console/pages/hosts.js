@@ -55,8 +55,10 @@ const groupsTable = new Table({
       title: "Actions",
       kind: "buttons",
       cell: (group) => [
-        action("Add member", () => addMember(group), { subject: group.name }),
-        group.hosts.length > 0 ? action("Remove member", () => removeMember(group), { subject: group.name }) : nothing,
+        action("Add member", () => addMember(group.name), { subject: group.name }),
+        group.hosts.length > 0
+          ? action("Remove member", () => removeMember(group.name), { subject: group.name })
+          : nothing,
         action("Delete", () => deleteHostGroup(group.name), { subject: group.name, style: "danger" }),
       ],
     },

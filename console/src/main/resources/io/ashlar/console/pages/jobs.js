@@ -14,11 +14,11 @@ const table = new Table({
   noun: "jobs",
   empty: "No jobs. Rebuilds, rebalancing, drains, scrubs and moves between pools appear here.",
   key: (job) => job.id,
-  searchText: (job) => `${job.id} ${kind(job)} ${job.state} ${job.volume ?? ""} ${job.startedBy} ${job.note ?? ""}`,
+  searchText: (job) => `${job.id} ${kind(job)} ${state(job)} ${job.volume ?? ""} ${job.startedBy} ${job.note ?? ""}`,
   columns: [
     { title: "Job", cell: (job) => html`<strong>${kind(job)}</strong><small>Job ${job.id}</small>`, sortKey: kind },
     { title: "Subject", cell: subject },
-    { title: "State", cell: (job) => stateBadge(job.state), sortKey: (job) => job.state },
+    { title: "State", cell: (job) => stateBadge(state(job)), sortKey: state },
     { title: "Progress", kind: "text", cell: progress },
     {
       title: "Started",
@@ -50,7 +50,15 @@ function openThenNewest(a, b) {
 
 /** @param {Job} job */
 function kind(job) {
+  if (job.kind === "FLATTEN") {
+    return "Restore or flatten"; // the API has one kind for both
+  }
   return job.deep ? "Deep scrub" : words(job.kind);
+}
+
+/** @param {Job} job the note of a running one says why it makes no progress */
+function state(job) {
+  return job.state === "RUNNING" && job.note ? "STALLED" : job.state;
 }
 
 /** @param {Job} job */

@@ -52,7 +52,7 @@ function buttons(mirror) {
   const { name, role, state, paused } = mirror;
   const isSource = role === "source";
   return [
-    isSource && [action("Edit", () => editMirror(mirror)), action("Sync", () => syncMirror(name))],
+    isSource && [action("Edit", () => editMirror(name)), action("Sync", () => syncMirror(name))],
     role === "destination" && [
       action("Rehearse", () => rehearseMirror(name)),
       action("Verify", () => verifyMirror(name)),

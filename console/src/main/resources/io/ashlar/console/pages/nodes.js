@@ -4,6 +4,7 @@
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
 import { cordonNode, drainDisk, drainNode, uncordonDisk, uncordonNode } from "../actions/nodes.js";
+import { assignedReplicas } from "../components/catch-up.js";
 import { Table } from "../components/table.js";
 import { action, badge, bar, card, loaded, pageHeading, remark } from "../components/widgets.js";
 import { bytes, number, sentence, words } from "../core/format.js";
@@ -24,7 +25,7 @@ const nodesTable = new Table({
     { title: "Portals", cell: portals },
     { title: "Volumes", kind: "number", cell: (node) => number(node.volumes), sortKey: (node) => node.volumes },
     { title: "Primaries", kind: "number", cell: (node) => number(node.primaries), sortKey: (node) => node.primaries },
-    { title: "Replicas", kind: "number", cell: (node) => number(node.replicas), sortKey: (node) => node.replicas },
+    { title: "Replicas", kind: "number", cell: replicas, sortKey: assignedReplicas },
     { title: "Actions", kind: "buttons", cell: nodeButtons },
   ],
 });
@@ -73,6 +74,13 @@ function nodeState({ up, inTouch, adminState, obstacle }) {
   const liveness = !up ? badge("Down", "critical") : inTouch ? badge("Up", "good") : badge("No quorum", "critical");
   return html`${liveness} ${adminState === "ACTIVE" ? nothing : badge(words(adminState), "info")}
   ${remark(obstacle)}`;
+}
+
+/** @param {Node} node */
+function replicas(node) {
+  const total = assignedReplicas(node);
+  const inSync = node.up ? node.replicas : 0;
+  return html`${number(total)}${inSync < total ? html`<small>${number(inSync)} in sync</small>` : nothing}`;
 }
 
 /** @param {Node} node */

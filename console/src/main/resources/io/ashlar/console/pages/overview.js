@@ -1,5 +1,6 @@
 // The cluster at a glance: health, capacity and I/O.
 
+import { catchUpCard } from "../components/catch-up.js";
 import { conditions } from "../components/conditions.js";
 /** @import { Activity, Capacity, PoolCapacity, Status } from "contract" */
 /** @import { Rates } from "../core/activity.js" */
@@ -9,7 +10,7 @@ import { capacityCard, ioCard } from "../components/history.js";
 import { Table } from "../components/table.js";
 import { anchor, bar, card, loaded, pageHeading, volumeAnchor } from "../components/widgets.js";
 import { clusterActivity, pollClusterActivity, rates } from "../core/activity.js";
-import { age, bytes, bytesPerSecond, count, millis, number } from "../core/format.js";
+import { bytes, bytesPerSecond, millis, number } from "../core/format.js";
 import { html } from "../core/libraries.js";
 
 const BUSIEST_COUNT = 5;
@@ -54,7 +55,7 @@ export function overviewPage({ poller, session }) {
   const io = ioCard("I/O of all volumes", poller, "/v1/history", clusterActivity);
   const space = capacityCard(poller, capacity);
   return () =>
-    html`${pageHeading("Overview")} ${loaded(status, (current) => html`${tiles(current)} ${copying(current)}`)}
+    html`${pageHeading("Overview")} ${loaded(status, (current) => html`${tiles(current)} ${catchUpCard(current)}`)}
       ${card("Health", loaded(session.health, conditions))}
       ${io()} ${space()}
       <div class="columns">
@@ -87,22 +88,6 @@ function tiles({ nodes, volumes, placementGroups: groups, space, leader }) {
     ${tile("Raw capacity used", bytes(space.usedBytes), `of ${bytes(space.capacityBytes)}`, bar(space.usedBytes, space.capacityBytes))}
     ${tile("Volumes", number(volumes.length), `${bytes(provisioned)} provisioned`)}
   </dl>`;
-}
-
-/** @param {Status} status */
-function copying({ copying: work }) {
-  if (!work) return "";
-  const pace = work.bytesPerSecond
-    ? `${bytesPerSecond(work.bytesPerSecond)}, about ${age(work.secondsLeft)} left`
-    : "no rate measured yet";
-  return card(
-    "Replicas catching up",
-    html`<p>${bytes(work.bytesLeft)} of ${bytes(work.bytes)} left for ${count(work.replicas, "replica")}; ${pace}</p>
-      ${bar(work.bytes - work.bytesLeft, work.bytes)}
-      <ul>
-        ${(work.methods ?? []).map((each) => html`<li>${number(each.replicas)} ${each.method}: ${each.reason}</li>`)}
-      </ul>`,
-  );
 }
 
 /**

@@ -4,7 +4,7 @@
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
 import { createPool, deletePool, editPool } from "../actions/pools.js";
-import { setLatencyTarget, setQos } from "../actions/qos.js";
+import { limitPool, setLatencyTarget } from "../actions/qos.js";
 import { Table } from "../components/table.js";
 import { action, anchor, pageHeading, remark } from "../components/widgets.js";
 import { number, qosLimits } from "../core/format.js";
@@ -27,9 +27,9 @@ const table = new Table({
       title: "Actions",
       kind: "buttons",
       cell: (pool) => [
-        action("Edit", () => editPool(pool), { subject: pool.name, needsAdmin: true }),
-        action("QoS", () => setQos("pools", pool), { subject: pool.name }),
-        action("Latency", () => setLatencyTarget(pool), { subject: pool.name }),
+        action("Edit", () => editPool(pool.name), { subject: pool.name, needsAdmin: true }),
+        action("QoS", () => limitPool(pool.name), { subject: pool.name }),
+        action("Latency", () => setLatencyTarget(pool.name), { subject: pool.name }),
         action("Delete", () => deletePool(pool.name), {
           subject: pool.name,
           needsAdmin: true,

@@ -25,7 +25,7 @@ const table = new Table({
       title: "Actions",
       kind: "buttons",
       cell: (schedule) => [
-        action("Edit", () => editSchedule(schedule), { subject: schedule.name }),
+        action("Edit", () => editSchedule(schedule.name), { subject: schedule.name }),
         action("Delete", () => deleteSchedule(schedule.name), { subject: schedule.name, style: "danger" }),
       ],
     },

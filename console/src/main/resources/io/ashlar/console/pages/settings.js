@@ -107,7 +107,7 @@ function locksCard(locks) {
 /** @param {SsoOffer} offer */
 function ssoCard({ isOn }) {
   return card("Single sign-on", facts({ State: isOn ? "On" : "Off" }), [
-    action(isOn ? "Edit provider" : "Set provider", () => editSso(isOn), ADMIN),
+    action(isOn ? "Edit provider" : "Set provider", editSso, ADMIN),
     isOn ? action("Turn off", turnSsoOff, { ...ADMIN, style: "danger" }) : nothing,
   ]);
 }

@@ -238,7 +238,7 @@ public record ClusterOperations(
                 views.volumes(),
                 views.space(),
                 HealthChecks.warnings(report),
-                state.jobs().open().map(job -> JobViews.of(state, job)).toList(),
+                views.openJobs(),
                 LinkViews.view(survey.lostLinks()),
                 UpgradeViews.formats(state),
                 CopyingViews.of(state, answers.values()),

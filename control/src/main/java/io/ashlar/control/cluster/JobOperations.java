@@ -6,6 +6,7 @@ import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.views.JobViews;
+import io.ashlar.control.views.StalledFills;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.jobs.JobCommand;
@@ -23,11 +24,22 @@ public record JobOperations(ControlAccess control, ClusterOperations cluster, Jo
     /** All retained jobs, oldest first. */
     public List<Schemas.Job> list() {
         ControlState state = control.current();
-        return state.jobs().all().values().stream().map(job -> JobViews.of(state, job)).toList();
+        return withStalls(
+                state,
+                state.jobs().all().values().stream().map(job -> JobViews.of(state, job)).toList());
     }
 
     public Schemas.Job show(String text) {
-        return show(control.current(), text);
+        ControlState state = control.current();
+        return withStalls(state, List.of(show(state, text))).getFirst();
+    }
+
+    /** Only the nodes know why a fill is stalled, so they are asked if one is running. */
+    private List<Schemas.Job> withStalls(ControlState state, List<Schemas.Job> jobs) {
+        if (jobs.stream().noneMatch(StalledFills::mayStall)) {
+            return jobs;
+        }
+        return jobs.stream().map(new StalledFills(cluster.answers(state).values())::noted).toList();
     }
 
     private static Schemas.Job show(ControlState state, String text) {

@@ -16,7 +16,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,21 +115,27 @@ public final class ChangeRequest {
         return current().filter(change -> !change.mayReduceProtection).isPresent();
     }
 
-    /** Adds a name to the current change's audit entry, if its path has an id instead. */
+    /** Adds a name to the current change's audit entry, if its path or body has an id instead. */
     public static void auditName(String reference, String name) {
         if (!reference.equals(name)) {
-            current()
-                    .filter(change ->
-                            (change.request.action() + "/").contains("/" + reference + "/"))
-                    .ifPresent(change -> change.namesById.putIfAbsent(reference, name));
+            current().ifPresent(change -> change.namesById.putIfAbsent(reference, name));
         }
     }
 
+    /** The path keeps its ids, whose names precede the detail. The body gets the names instead. */
+    private String detailWithNames() {
+        StringBuilder names = new StringBuilder();
+        String detail = request.detail();
+        for (var entry : namesById.entrySet()) {
+            if ((request.action() + "/").contains("/" + entry.getKey() + "/")) {
+                names.append("[" + entry.getKey() + "=" + entry.getValue() + "] ");
+            }
+            detail = detail.replace('"' + entry.getKey() + '"', '"' + entry.getValue() + '"');
+        }
+        return (names + detail).strip();
+    }
+
     public AdminRequest toAdminRequest() {
-        String names =
-                namesById.entrySet().stream()
-                        .map(entry -> "[" + entry.getKey() + "=" + entry.getValue() + "] ")
-                        .collect(Collectors.joining());
         return new AdminRequest(
                 request.key(),
                 steps,
@@ -140,7 +145,7 @@ public final class ChangeRequest {
                 request.address(),
                 request.user(),
                 request.action(),
-                printable((names + request.detail()).strip(), Limits.AUDIT_TEXT_MAX),
+                printable(detailWithNames(), Limits.AUDIT_TEXT_MAX),
                 request.token());
     }
 

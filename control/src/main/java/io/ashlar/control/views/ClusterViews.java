@@ -46,6 +46,7 @@ public final class ClusterViews {
     private final Map<NodeId, Schemas.Local> answers;
     private final Set<NodeId> voters;
     private final HealthRules health;
+    private final StalledFills stalledFills;
     private final Map<Integer, GroupSpread> spreads = new HashMap<>();
 
     /** Lazy indexes, so that a list does not scan all mappings for each item. */
@@ -66,6 +67,7 @@ public final class ClusterViews {
         this.voters = voters;
         this.answers = answers;
         this.health = new HealthRules(state, answers, heard);
+        this.stalledFills = new StalledFills(answers.values());
     }
 
     public List<Schemas.Node> nodes() {
@@ -145,6 +147,10 @@ public final class ClusterViews {
                 .id(id.value())
                 .deviceClass(LayoutViews.classOf(node, id))
                 .build();
+    }
+
+    public List<Schemas.Job> openJobs() {
+        return state.jobs().open().map(job -> stalledFills.noted(JobViews.of(state, job))).toList();
     }
 
     public List<Schemas.Pool> pools() {
@@ -243,7 +249,9 @@ public final class ClusterViews {
                 volume.chunkBytes(),
                 volume.logicalBlockBytes(),
                 volume.identity(),
-                spread.health(),
+                stalledFills.problemOf(volume.name()).isPresent()
+                        ? Health.UNAVAILABLE
+                        : spread.health(),
                 volume.owner().node().value(),
                 volume.accessEpoch(),
                 volume.anyHostLun() < 0 ? null : volume.anyHostLun(),

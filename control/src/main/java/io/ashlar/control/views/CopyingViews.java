@@ -74,7 +74,9 @@ public final class CopyingViews {
             case RECORD ->
                     new CopyMethod(
                             "record", "only the missed blocks, which the change record lists", 1);
-            case REBUILD -> new CopyMethod("rebuild", "all data, because the replica is new", 1);
+            case REBUILD ->
+                    new CopyMethod(
+                            "rebuild", "all that the group has, because the replica is empty", 1);
             case NO_RECORD -> comparison("no change record reaches back to when it left");
             case UNTRUSTED_LOG ->
                     comparison("the replica's log does not match the group's history");

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 
 /** A running {@code bin/s3-server}, {@code bin/radosgw} or {@code bin/minio}. */
-final class S3Server implements AutoCloseable {
-    static final String KEY_ID = "writer";
-    static final String SECRET = "a-secret-that-no-log-may-show";
+public final class S3Server implements AutoCloseable {
+    public static final String KEY_ID = "writer";
+    public static final String SECRET = "a-secret-that-no-log-may-show";
     static final Map<String, String> CREDENTIALS =
             Map.of("AWS_ACCESS_KEY_ID", KEY_ID, "AWS_SECRET_ACCESS_KEY", SECRET);
 
@@ -26,7 +26,7 @@ final class S3Server implements AutoCloseable {
     private final Process process;
 
     /** Uses nine ports from {@code port} on. */
-    S3Server(Path directory, int port) throws Exception {
+    public S3Server(Path directory, int port) throws Exception {
         this("s3-server", directory, port);
     }
 
@@ -76,15 +76,15 @@ final class S3Server implements AutoCloseable {
         return Program.run(TIMEOUT, Map.of(), command);
     }
 
-    String url() {
+    public String url() {
         return "http://127.0.0.1:" + port;
     }
 
-    String httpsUrl() {
+    public String httpsUrl() {
         return "https://127.0.0.1:" + (port + 1);
     }
 
-    Path certificate() {
+    public Path certificate() {
         return directory.resolve("server.pem");
     }
 

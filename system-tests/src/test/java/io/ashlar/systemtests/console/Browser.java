@@ -96,6 +96,10 @@ public final class Browser implements AutoCloseable {
         driver.executeCdpCommand("Network.clearBrowserCookies", Map.of());
     }
 
+    void setTimeZone(String zone) {
+        driver.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", zone));
+    }
+
     void resize(int width, int height) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
@@ -159,6 +163,13 @@ public final class Browser implements AutoCloseable {
         field(label).findElement(By.xpath(xpath.formatted(option))).click();
     }
 
+    /** The texts of a list's options. */
+    List<String> options(String label) throws InterruptedException {
+        return field(label).findElements(By.tagName("option")).stream()
+                .map(WebElement::getText)
+                .toList();
+    }
+
     /** Toggles the checkbox whose label starts with this text. */
     void toggle(String label) throws InterruptedException {
         element("//label[starts-with(normalize-space(), '%s')]/input".formatted(label)).click();
@@ -178,9 +189,7 @@ public final class Browser implements AutoCloseable {
 
     /** Types text into the fields of the open form, and submits it. */
     void complete(String... labelsAndTexts) throws InterruptedException {
-        for (int i = 0; i < labelsAndTexts.length; i += 2) {
-            type(labelsAndTexts[i], labelsAndTexts[i + 1]);
-        }
+        typeAll(labelsAndTexts);
         submit(text("dialog [type=submit]"));
     }
 
@@ -193,6 +202,24 @@ public final class Browser implements AutoCloseable {
                 .allMatch(error -> error.contains("409") || error.contains("404"));
         toggle("Reduce the protection");
         complete();
+    }
+
+    /** Like {@link #complete}, for a form that must stay open with this error. */
+    void refuse(String error, String... labelsAndTexts) throws InterruptedException {
+        typeAll(labelsAndTexts);
+        click(text("dialog [type=submit]"));
+        awaitText("dialog [role=alert]", error);
+    }
+
+    /** Whether the browser itself refuses to submit the open form. */
+    boolean isFormIncomplete() {
+        return !all("dialog form:invalid").isEmpty();
+    }
+
+    private void typeAll(String... labelsAndTexts) throws InterruptedException {
+        for (int i = 0; i < labelsAndTexts.length; i += 2) {
+            type(labelsAndTexts[i], labelsAndTexts[i + 1]);
+        }
     }
 
     /** Submits the open form, and returns the secret that is then shown. */

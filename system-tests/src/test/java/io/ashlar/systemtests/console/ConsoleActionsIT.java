@@ -39,8 +39,7 @@ final class ConsoleActionsIT extends ConsoleFixture {
     static void start() throws Exception {
         startClusterAndBrowser("actions", "--devices=2");
         target = cluster.ashlar("status").path("target").asString();
-        browser.open(cluster.url(""));
-        cluster.logIn(browser, "alice", "admin");
+        logInAsAdmin();
     }
 
     /** A page may ask for its object between the deletion and the next page. */
@@ -70,11 +69,6 @@ final class ConsoleActionsIT extends ConsoleFixture {
         }
     }
 
-    private static void show(String page, String text) throws Exception {
-        browser.open(cluster.url(page));
-        browser.awaitText("main", text);
-    }
-
     @Test
     @Order(1)
     void aPastedInitiatorNameMatchesItsHostAndTheVolumePageSaysHowToAttach() throws Exception {
@@ -96,9 +90,8 @@ final class ConsoleActionsIT extends ConsoleFixture {
                                                     .dataIn()))
                     .contains(wwn);
             assertThat(browser.text("pre"))
-                    .contains(
-                            "dm-uuid-mpath-3" + wwn,
-                            "nvme connect-all -t tcp -a " + ConsoleCluster.NETWORK + "1 ");
+                    .contains("dm-uuid-mpath-3" + wwn)
+                    .doesNotContain("nvme");
         }
     }
 
@@ -119,7 +112,7 @@ final class ConsoleActionsIT extends ConsoleFixture {
         browser.complete("Type db to confirm", "db");
 
         cluster.ashlar("volume", "create", "scratch", "--size", "64MiB");
-        show("volumes/scratch", "Map the volume first");
+        show("volumes/scratch", "No host sees this volume");
         browser.openForm("Delete");
         assertThat(browser.text("dialog")).contains("No host with access is connected");
         browser.complete("Type scratch to confirm", "scratch");
@@ -174,7 +167,7 @@ final class ConsoleActionsIT extends ConsoleFixture {
         browser.openForm("Create schedule");
         browser.type("Name", "nightly");
         browser.click("Save");
-        browser.awaitText("dialog", "The name nightly is in use");
+        browser.awaitText("dialog", "Schedule nightly exists already");
         browser.submit("Cancel");
 
         browser.openForm("Edit nightly");
@@ -190,6 +183,7 @@ final class ConsoleActionsIT extends ConsoleFixture {
         assertThat(cluster.get("schedules").at("/0/atSeconds").asInt()).isEqualTo(9000);
         browser.openForm("Delete nightly");
         browser.confirmReduction("stop the snapshots of db by schedule nightly");
+        assertThat(cluster.get("schedules")).isEmpty();
         browser.awaitText("main", "No schedules");
     }
 
@@ -235,6 +229,8 @@ final class ConsoleActionsIT extends ConsoleFixture {
         browser.confirmReduction("stop the backups of db");
         browser.perform("Delete offsite", "Type offsite to confirm", "offsite");
         browser.awaitText("main", "No repositories");
+        assertThat(cluster.get("backup-policies")).isEmpty();
+        assertThat(cluster.get("backup-repositories")).isEmpty();
 
         Path key = directory.resolve("ashlar-backup.key");
         assertThat(key).exists();
@@ -264,6 +260,7 @@ final class ConsoleActionsIT extends ConsoleFixture {
         browser.perform("Unmap Host group office");
         show("hosts", "Host groups");
         browser.perform("Delete office");
+        assertThat(cluster.get("host-groups")).isEmpty();
         browser.awaitText("main", "No host groups");
     }
 
@@ -293,6 +290,11 @@ final class ConsoleActionsIT extends ConsoleFixture {
         assertThat(browser.text("main"))
                 .contains("CHAP iSCSI Mutual", "CHAP NVMe Mutual", "TLS NVMe Required", nqn);
         browser.screenshots("host");
+        JsonNode host = named("hosts", HOST);
+        assertThat(
+                        List.of("/chap", "/dhchap", "/tls", "/fenced", "/nqns/0").stream()
+                                .map(field -> host.at(field).asString()))
+                .containsExactly("MUTUAL", "MUTUAL", "true", "true", nqn);
 
         browser.perform("Unfence");
         browser.perform("Remove " + nqn);
@@ -302,6 +304,7 @@ final class ConsoleActionsIT extends ConsoleFixture {
         assertThat(browser.takeErrors()).singleElement().asString().contains("409");
         browser.toggle("Force");
         browser.complete();
+        assertThat(named("hosts", HOST).path("chap").asString()).isEqualTo("NONE");
         browser.perform("Remove TLS");
         browser.perform("Remove DH-HMAC-CHAP");
         assertHolds(7, 1);
@@ -361,7 +364,7 @@ final class ConsoleActionsIT extends ConsoleFixture {
         browser.awaitText("tbody", "Node 3 Paused");
         browser.screenshots("jobs-paused");
         browser.perform("Resume " + job);
-        browser.awaitText("tbody", "Node 3 Running");
+        browser.awaitText("tbody", "Node 3 Stalled");
         browser.perform("Cancel " + job);
         browser.awaitText("tbody", "Node 3 Cancelled");
         browser.perform("Rebalance");
@@ -453,10 +456,6 @@ final class ConsoleActionsIT extends ConsoleFixture {
         assertThat(cluster.get("pools/default").path("latencyTargetMicros").asInt()).isPositive();
     }
 
-    private static List<String> names(String list) throws Exception {
-        return cluster.get(list).valueStream().map(each -> each.path("name").asString()).toList();
-    }
-
     @Test
     @Order(12)
     void changesSelectedVolumesAndNamesThoseThatFail() throws Exception {
@@ -495,6 +494,14 @@ final class ConsoleActionsIT extends ConsoleFixture {
         browser.openForm("Delete selected");
         cluster.ashlar("volume", "rename", "vm-1", "renamed");
         cluster.ashlar("volume", "create", "vm-1", "--size", "16MiB");
+        browser.refuse(
+                "Volume vm-1 was replaced meanwhile", "Type delete 3 to confirm", "delete 3");
+        assertThat(names("volumes")).contains("vm-1", "renamed", "vm-3");
+        browser.submit("Cancel");
+        browser.awaitText(".table-tools", "2 selected");
+        browser.type("Search volumes", " ");
+        browser.field("Select renamed").click();
+        browser.openForm("Delete selected");
         browser.type("Type delete 3 to confirm", "delete 3");
         browser.click("Delete");
         browser.awaitText(
@@ -572,6 +579,7 @@ final class ConsoleActionsIT extends ConsoleFixture {
 
         browser.perform("Edit lock", "Delay", "1 d");
         browser.awaitText("main", "On, with a delay of 1 d");
+        assertThat(cluster.get("locks").path("delaySeconds").asInt()).isEqualTo(86_400);
         browser.openForm("Edit lock");
         browser.type("Delay", "0");
         browser.click("Save");

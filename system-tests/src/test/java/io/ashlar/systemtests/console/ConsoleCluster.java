@@ -2,9 +2,12 @@ package io.ashlar.systemtests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.systemtests.backup.S3Server;
 import io.ashlar.systemtests.cluster.DevCluster;
+import io.ashlar.systemtests.cluster.NodeApi;
 import io.ashlar.systemtests.cluster.Program;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,9 +28,22 @@ final class ConsoleCluster implements AutoCloseable {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
     private static final Duration TIMEOUT = Duration.ofMinutes(6);
 
+    /** A repository with the nodes' own credentials finds these, and asks no metadata service. */
+    private static final Map<String, String> NODE_ENVIRONMENT =
+            Map.of(
+                    "ASHLAR_NO_BUILD",
+                    "1",
+                    "AWS_EC2_METADATA_DISABLED",
+                    "true",
+                    "AWS_ACCESS_KEY_ID",
+                    S3Server.KEY_ID,
+                    "AWS_SECRET_ACCESS_KEY",
+                    S3Server.SECRET);
+
     final DevCluster nodes;
     private final DevCluster.Site site;
     private String url;
+    private NodeApi api;
 
     /**
      * @param firstHost the last number of the address of node 1
@@ -48,7 +64,7 @@ final class ConsoleCluster implements AutoCloseable {
     void start(String... options) throws IOException, InterruptedException {
         String welcome =
                 run(
-                        Map.of("ASHLAR_NO_BUILD", "1"),
+                        NODE_ENVIRONMENT,
                         List.of(
                                 "dev",
                                 "--secure",
@@ -61,6 +77,7 @@ final class ConsoleCluster implements AutoCloseable {
         Matcher address = Pattern.compile("console +(https://\\S+)").matcher(welcome);
         assertThat(address.find()).as(welcome).isTrue();
         url = address.group(1);
+        api = NodeApi.secure(URI.create(nodes.apiUrl(1)), nodes.directory().resolve("login.json"));
     }
 
     String url(String page) {
@@ -84,7 +101,13 @@ final class ConsoleCluster implements AutoCloseable {
 
     /** What the API has at a path below {@code /v1}. */
     JsonNode get(String path) throws IOException, InterruptedException {
-        return ashlar("api", "GET", "/v1/" + path);
+        return api.get("/v1/" + path);
+    }
+
+    /** Changes something behind the browser's back. The body may have single quotes. */
+    JsonNode change(String method, String path, String body)
+            throws IOException, InterruptedException {
+        return api.change(method, "/v1/" + path, body.replace('\'', '"'));
     }
 
     /** Creates a token, and enters it on the login page. */

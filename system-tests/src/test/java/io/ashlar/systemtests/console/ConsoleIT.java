@@ -103,9 +103,6 @@ final class ConsoleIT extends ConsoleFixture {
         browser.type("LUN", "7");
         browser.submit("Map");
         browser.awaitText("[aria-label=Mappings]", HOST + " 7");
-        browser.click("Clone");
-        browser.awaitText("dialog", "The volume as it is now");
-        browser.submit("Cancel");
         browser.click("Snapshot");
         browser.type("Snapshot name", "monday");
         browser.submit("Create snapshot");
@@ -126,12 +123,17 @@ final class ConsoleIT extends ConsoleFixture {
     @Test
     @Order(4)
     void theAuditLogHasEachChangeOnceAndNoPolling() throws Exception {
+        String db = "id:" + cluster.get("volumes/db").path("identity").asString();
+        String monday = "id:" + cluster.get("volumes/db/snapshots/monday").path("id").asString();
         browser.go("Administration", "Audit log");
         browser.type("Search changes and events", "alice");
         browser.awaitText("tbody", "Cloned db@monday as db-test");
         assertThat(browser.text("tbody"))
-                .contains("Token alice", "Mapped volume db to host " + HOST + " (lun: 7)")
-                .doesNotContain("/v1/");
+                .contains(
+                        "Token alice",
+                        "Took snapshot monday of db",
+                        "Mapped volume db to host " + HOST + " (lun: 7)")
+                .doesNotContain("/v1/", "id:");
         assertThat(
                         cluster.ashlar("api", "GET", "/v1/audit")
                                 .valueStream()
@@ -140,10 +142,10 @@ final class ConsoleIT extends ConsoleFixture {
                 .containsExactly(
                         "POST /v1/hosts",
                         "POST /v1/volumes",
-                        "PATCH /v1/volumes/db",
-                        "PUT /v1/hosts/" + HOST + "/volumes/db",
+                        "PATCH /v1/volumes/" + db,
+                        "PUT /v1/hosts/" + HOST + "/volumes/" + db,
                         "POST /v1/snapshots",
-                        "POST /v1/volumes/db/snapshots/monday/clone");
+                        "POST /v1/volumes/" + db + "/snapshots/" + monday + "/clone");
         browser.screenshots("audit");
     }
 
@@ -288,6 +290,7 @@ final class ConsoleIT extends ConsoleFixture {
         browser.screenshots("overview-degraded");
         browser.field("Mute NODE_DOWN").click();
         browser.submit("Mute");
+        assertThat(cluster.get("health").at("/mutes/0/subject").asString()).isEqualTo("node/3");
         browser.awaitText("[aria-label=mutes]", "NODE_DOWN node/3");
         browser.click("Unmute");
         browser.submit("Unmute");

@@ -57,17 +57,26 @@ final class ConsoleMirrorsIT {
             throws Exception {
         browser.open(north.url("mirrors"));
         browser.openForm("Create mirror");
+        browser.refuse("No volume is selected", "Name", "shop");
         browser.toggle("db");
-        browser.complete("Name", "shop");
+        browser.choose("Snapshots", "Mirrored");
+        browser.complete();
+        assertThat(north.get("mirrors/shop").path("snapshots").asBoolean()).isTrue();
         browser.awaitText(".facts", "State Healthy Role Source");
         browser.openForm("Edit");
         browser.type("RPO", "1 h");
         browser.type("Throughput limit", "20 MiB/s");
+        browser.choose("Snapshots", "Not mirrored");
         browser.confirmReduction("every 1h instead of every 1min");
+        JsonNode edited = north.get("mirrors/shop");
+        assertThat(edited.path("rpoSeconds").asInt()).isEqualTo(3600);
+        assertThat(edited.path("bytesPerSecond").asInt()).isEqualTo(20 << 20);
+        assertThat(edited.path("snapshots").asBoolean(false)).isFalse();
         browser.awaitText(".facts", "RPO 1 h Throughput limit 20 MiB/s Snapshots Not mirrored");
         browser.openForm("Pause");
         browser.confirmReduction("stop the copying of db by mirror shop");
         browser.awaitText(".facts", "State Paused");
+        assertThat(north.get("mirrors/shop").path("paused").asBoolean()).isTrue();
         browser.perform("Resume");
         JsonNode point = north.get("mirrors/shop").path("recoveryPoint");
         browser.perform("Sync");
@@ -89,6 +98,7 @@ final class ConsoleMirrorsIT {
         assertThat(south.get("volumes").findValuesAsString("name")).contains("db-rehearsal");
         browser.perform("Verify");
         browser.awaitText(".facts", "Verified");
+        assertThat(south.get("mirrors/shop").hasNonNull("verified")).isTrue();
     }
 
     private static void failOver(Browser browser, ConsoleCluster north, ConsoleCluster south)
@@ -117,6 +127,8 @@ final class ConsoleMirrorsIT {
         browser.awaitText("main", "No mirrors");
         browser.perform("Delete " + peer);
         browser.awaitText("main", "No peers");
+        assertThat(cluster.get("mirrors")).isEmpty();
+        assertThat(cluster.get("mirror-peers")).isEmpty();
         assertThat(cluster.get("volumes/db").hasNonNull("standbyOf")).isFalse();
     }
 }

@@ -219,7 +219,9 @@ final class SingleSignOnIT {
         browser.click("Use single sign-on");
         browser.awaitText("[role=alert]", "cannot be used");
         assertThat(cluster.ashlar("sso", "show").path("grants")).hasSize(3);
-        cluster.ashlar("sso", "delete");
+        cluster.logIn(browser, "root2", "admin");
+        browser.go("Administration", "Settings");
+        browser.perform("Turn off");
         assertThat(cluster.get("sso").path("isOn").asBoolean()).isFalse();
     }
 }
