@@ -37,3 +37,6 @@
 
     - name: Configure the initiator, and attach the volumes
       ansible.builtin.include_tasks: "{{ ashlar_host_protocol }}.yml"
+
+    - name: Connect later to nodes that are down at boot
+      ansible.builtin.import_tasks: late_paths.yml

@@ -8,6 +8,7 @@ ashlar_host_nvme_discovers: >-
   {{ not ashlar_host_portal_pattern and not ashlar_host_uses_rdma
      and ashlar_host_nvme_version.stdout is not match('nvme version ([3-9]|[1-9][0-9])[.]') }}
 ashlar_host_nvme_unit: ashlar-nvme-{{ cluster.cluster }}.service
+ashlar_host_connect_unit: ashlar-connect-{{ ashlar_host_protocol }}-{{ cluster.cluster }}.service
 ashlar_host_nvme_subsystem: nqn.2026-11.io.ashlar:{{ cluster.cluster }}
 # With a limit, Linux deletes a controller whose node stays away, and nothing connects it again.
 ashlar_host_nvme_options: --keep-alive-tmo=5 --reconnect-delay=2 --ctrl-loss-tmo=-1

@@ -23,6 +23,8 @@ ashlar_check_ignore: []
 ashlar_health_timeout: 3600
 ashlar_drain_timeout: 86400
 ashlar_restart_pause: 15
+ashlar_maintenance_timeout: 7200
+ashlar_reboot_tasks: ""
 ashlar_upgrade_check_timeout: 30
 ashlar_full_stop: false
 ashlar_allow_pause: false

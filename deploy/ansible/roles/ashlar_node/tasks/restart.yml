@@ -5,8 +5,8 @@
 - name: Wait until the cluster is healthy
   ansible.builtin.import_tasks: health.yml
 
-- name: Wait until the cluster can do without this node
-  ansible.builtin.import_tasks: ok_to_stop.yml
+- name: Prepare the stop
+  ansible.builtin.import_tasks: before_stop.yml
 
 - name: Restart the node
   ansible.builtin.systemd:
@@ -17,7 +17,5 @@
 - name: Wait until it has caught up
   ansible.builtin.import_tasks: health.yml
 
-- name: Give the hosts time to restore their paths
-  ansible.builtin.wait_for:
-    timeout: "{{ ashlar_restart_pause }}"
-  when: not ansible_check_mode
+- name: Return it to service
+  ansible.builtin.import_tasks: after_start.yml

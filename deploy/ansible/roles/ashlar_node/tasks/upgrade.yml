@@ -3,8 +3,8 @@
   ansible.builtin.import_tasks: upgrade_health.yml
   when: not ashlar_full_stop | bool
 
-- name: Wait until the cluster can do without this node
-  ansible.builtin.import_tasks: ok_to_stop.yml
+- name: Prepare the stop
+  ansible.builtin.import_tasks: before_stop.yml
   when: not ashlar_full_stop | bool and not ashlar_node_installed | default(false)
 
 - name: Stop the node, install the package and start the node
@@ -24,9 +24,8 @@
       {{ (ashlar_node_status.stdout | from_json).nodes | selectattr('id', 'equalto', ashlar_node_id | int)
          | map(attribute='build.software') | first }}
 
-- name: Give the hosts time to restore their paths
-  ansible.builtin.wait_for:
-    timeout: "{{ ashlar_restart_pause }}"
+- name: Return it to service
+  ansible.builtin.import_tasks: after_start.yml
 
 - name: Note that this node is done
   ansible.builtin.file:

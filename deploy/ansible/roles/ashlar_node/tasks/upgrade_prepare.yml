@@ -80,14 +80,11 @@
 
 - name: Check that the cluster serves hosts while a node is stopped
   ansible.builtin.assert:
-    that:
-      - ashlar_node_cluster.nodes | selectattr('voter') | length >= 3
-      - ashlar_node_cluster.pools | map(attribute='replicas') | zip(ashlar_node_cluster.pools | map(attribute='inSyncMin'))
-        | map('unique') | map('length') | select('equalto', 1) | length == 0
-    fail_msg: >-
-      The cluster has fewer than three voters, or a pool that needs all its replicas for writes, so I/O pauses while a node
-      is stopped. Accept that with -e ashlar_allow_pause=true.
+    that: not ashlar_node_is_too_small
+    fail_msg: "{{ ashlar_node_pause_refusal }}"
     quiet: true
+  vars:
+    ashlar_node_layout: "{{ ashlar_node_before }}"
   when: >-
     ashlar_node_cluster.inTouch | default(false) and ashlar_node_outdated
     and not (ashlar_full_stop | bool or ashlar_allow_pause | bool)
@@ -111,6 +108,9 @@
       vars:
         ashlar_node_wait: "{{ ashlar_health_timeout if resumes else ashlar_upgrade_check_timeout }}"
         resumes: "{{ ansible_play_hosts | map('extract', hostvars, ['ashlar_node_interrupted', 'stat', 'exists']) | select | list | length > 0 }}"
+
+    - name: End a maintenance that an interrupted run has left
+      ansible.builtin.import_tasks: end_maintenance.yml
 
 - name: Report a node that would be upgraded
   ansible.builtin.debug:

@@ -1,5 +1,17 @@
 ---
 ashlar_node_upgrade_marker: /var/cache/ashlar.upgrading
+ashlar_node_maintenance_marker: /var/cache/ashlar.maintenance
+# Every stop pauses the I/O of such a cluster, so no node is ever ok to stop.
+ashlar_node_is_too_small: >-
+  {{ (ashlar_node_layout.stdout | from_json).nodes | selectattr('voter') | list | length < 3
+     or (ashlar_node_layout.stdout | from_json).pools | map(attribute='replicas')
+        | zip((ashlar_node_layout.stdout | from_json).pools | map(attribute='inSyncMin'))
+        | map('unique') | map('length') | select('equalto', 1) | list | length > 0 }}
+ashlar_node_pause_refusal: >-
+  The cluster has fewer than three voters, or a pool that needs all its replicas for writes, so I/O pauses while a node
+  is stopped. Accept that with -e ashlar_allow_pause=true.
+# Not relative to the role, in which a name such as upgrade.yml means something else.
+ashlar_node_reboot_tasks: "{{ [playbook_dir, ashlar_reboot_tasks | expanduser] | path_join }}"
 ashlar_node_uses_rpm: "{{ ashlar_packages_manager | default('apt') == 'dnf' }}"
 ashlar_node_machine: "{{ ansible_facts.architecture | default('x86_64') }}"
 ashlar_node_package_glob: >-

@@ -27,7 +27,7 @@ info:
     of this document increases; ignore unknown fields. Changes with unknown fields or query
     parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
     body.
-  version: 1.17.0
+  version: 1.18.0
   x-ashlar-release: 0.7.0
   license:
     name: Apache License 2.0
@@ -339,7 +339,7 @@ paths:
       tags: [nodes]
       summary: One node.
       x-ashlar-role: viewer
-      x-ashlar-verbs: [node show, bench, device drain, device uncordon, device set, device replace]
+      x-ashlar-verbs: [node show, node maintenance begin, bench, device drain, device uncordon, device set, device replace]
       responses:
         '200': {description: The node, content: {application/json: {schema: {$ref: '#/components/schemas/Node'}}}}
         default: {$ref: '#/components/responses/Failure'}
@@ -387,18 +387,71 @@ paths:
   /v1/ok-to-stop:
     get:
       operationId: checkStop
-      x-ashlar-handler: {call: cluster.stopChecks.check}
+      x-ashlar-handler: {call: stopChecks.check}
       tags: [nodes]
       summary: Whether nodes can be stopped together now.
       description: >-
-        They can if a majority of the voters remains, and every placement group with a replica on
-        them keeps enough replicas in sync to accept writes. Nodes that are down, stalled or without
-        a leader count as stopped. The answer reserves nothing. A node without a leader answers 503.
+        They can if a majority of the voters remains, every placement group with a replica on them
+        keeps enough replicas in sync to accept writes, and every connected host keeps a path. Nodes
+        that are down, stalled, without a leader or in maintenance count as stopped. The answer
+        reserves nothing. A node without a leader answers 503.
       x-ashlar-role: viewer
       x-ashlar-verbs: [node ok-to-stop]
       parameters: [{name: nodes, in: query, required: true, description: 'Node ids, separated by commas', schema: {type: string}}]
       responses:
         '200': {description: The verdict, content: {application/json: {schema: {$ref: '#/components/schemas/StopCheck'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/nodes/{node}/maintenance:
+    parameters: [{$ref: '#/components/parameters/Node'}]
+    get:
+      operationId: showMaintenance
+      x-ashlar-handler: {call: maintenance.show}
+      tags: [nodes]
+      summary: A node's maintenance, and what its end waits for.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [node maintenance end]
+      responses:
+        '200': {description: The status, content: {application/json: {schema: {$ref: '#/components/schemas/MaintenanceStatus'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    post:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: beginMaintenance
+      x-ashlar-handler: {call: maintenance.begin}
+      tags: [nodes]
+      summary: Check and reserve the stop of a node.
+      description: >-
+        Refused (`in_use`) unless the node is ok to stop, and (`exists`) if it is in maintenance
+        already. The node then hands over its volumes, its primaries and the Raft leadership. Its
+        replicas are not rebuilt, and the conditions that its stop explains are muted. The maintenance
+        ends by itself when it expires, or when another failure leaves a placement group with one
+        replica. Needs format version 6.
+      x-ashlar-audit: set the maintenance of node {node}
+      x-ashlar-role: admin
+      x-ashlar-verbs: [node maintenance begin]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/BeginMaintenance'}}}}
+      responses:
+        '200': {description: The updated node, content: {application/json: {schema: {$ref: '#/components/schemas/Node'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      parameters:
+        - {$ref: '#/components/parameters/IdempotencyKey'}
+        - {$ref: '#/components/parameters/DryRun'}
+        - name: force
+          in: query
+          description: End it although the node is not back.
+          schema: {type: boolean}
+      operationId: endMaintenance
+      x-ashlar-handler: {call: maintenance.end}
+      tags: [nodes]
+      summary: End a node's maintenance.
+      description: >-
+        Refused (`not_ready`) until `waitsFor` of its status is empty. It also succeeds if the
+        maintenance has ended already.
+      x-ashlar-audit: ended the maintenance of node {node}
+      x-ashlar-role: admin
+      x-ashlar-verbs: [node maintenance end]
+      responses:
+        '204': {description: The node is not in maintenance}
         default: {$ref: '#/components/responses/Failure'}
   /v1/nodes/{node}/replace:
     parameters: [{$ref: '#/components/parameters/Node'}]
@@ -3702,6 +3755,7 @@ components:
         fragments: {type: [boolean, 'null'], description: 'True if it may have fragments of erasure-coded data, or absent'}
         witness: {type: [boolean, 'null'], description: 'True if it only votes, or absent'}
         site: {type: [string, 'null'], description: Absent if it is in none}
+        maintenanceUntil: {type: [string, 'null'], format: date-time, description: When its maintenance expires; absent if it is in none}
     DataLink:
       type: object
       description: What carries a node's data stream to another node. Counts are since the node started.
@@ -5080,11 +5134,25 @@ components:
         ok: {type: boolean, description: Whether the nodes can be stopped together}
         nodes: {type: array, items: {type: integer}}
         reasons: {type: array, items: {$ref: '#/components/schemas/StopObstacle'}, description: Empty if they can}
+    BeginMaintenance:
+      type: object
+      additionalProperties: false
+      properties:
+        seconds: {type: [integer, 'null'], format: int64, description: 'From now until it expires; an hour if absent, and at most a day'}
+        allowPause: {type: [boolean, 'null'], description: Accept that hosts without another path pause during the stop}
+        extend: {type: [boolean, 'null'], description: Only set a new expiry for the present maintenance}
+    MaintenanceStatus:
+      type: object
+      required: [node, waitsFor]
+      properties:
+        node: {type: integer}
+        until: {type: [string, 'null'], format: date-time, description: When it expires; absent if the node is not in maintenance}
+        waitsFor: {type: array, items: {type: string}, description: 'Empty when the node is up and in sync, and its hosts have their paths again'}
     StopObstacle:
       type: object
       required: [code, message, remedy]
       properties:
-        code: {type: string, description: 'The health code that the stop would raise: `NO_QUORUM` or `GROUPS_UNAVAILABLE`'}
+        code: {type: string, description: 'The health code that the stop would raise, such as `NO_QUORUM` or `GROUPS_UNAVAILABLE`; `HOST_PATHS_LOST` if a host would have no path'}
         message: {type: string}
         remedy: {type: string}
     ReplaceNode:

@@ -11,7 +11,6 @@ import io.ashlar.control.cluster.PoolOperations;
 import io.ashlar.control.cluster.RecoveryOperations;
 import io.ashlar.control.cluster.ScrubOperations;
 import io.ashlar.control.cluster.SettingsOperations;
-import io.ashlar.control.cluster.StopCheckOperations;
 import io.ashlar.control.cluster.UpgradeOperations;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.Peers;
@@ -20,7 +19,6 @@ import io.ashlar.control.core.Peers;
 public final class ClusterFeatures {
     public final ClusterOperations status;
     public final NodeOperations nodes;
-    public final StopCheckOperations stopChecks;
     public final DeviceOperations devices;
     public final CapacityOperations capacity;
     public final PoolOperations pools;
@@ -43,7 +41,6 @@ public final class ClusterFeatures {
                         local.keys(),
                         peers);
         nodes = new NodeOperations(control, status, local.raft(), stamps);
-        stopChecks = new StopCheckOperations(control, status);
         devices = new DeviceOperations(control, status, local.id(), local.devices());
         capacity = new CapacityOperations(control, local.id(), local.devices(), peers);
         pools = new PoolOperations(control, capacity::answers);

@@ -3,6 +3,8 @@ package io.ashlar.control;
 import io.ashlar.control.access.KeyOperations;
 import io.ashlar.control.backups.Repositories;
 import io.ashlar.control.cluster.JobStamps;
+import io.ashlar.control.cluster.MaintenanceOperations;
+import io.ashlar.control.cluster.StopCheckOperations;
 import io.ashlar.control.contents.TransferThrottle;
 import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.control.core.Barriers;
@@ -23,6 +25,8 @@ public final class Operations {
     public final ClusterFeatures cluster;
     public final AccessFeatures access;
     public final StorageFeatures storage;
+    public final StopCheckOperations stopChecks;
+    public final MaintenanceOperations maintenance;
     public final BackupFeatures backup;
     public final MirrorFeatures mirroring;
     public final MonitoringFeatures monitoring;
@@ -48,6 +52,8 @@ public final class Operations {
         storage =
                 new StorageFeatures(
                         control, local, peers, cluster.status, keys, barriers, throttle);
+        stopChecks = new StopCheckOperations(control, cluster.status, storage.paths::all);
+        maintenance = new MaintenanceOperations(control, cluster.status, stopChecks);
         backup =
                 new BackupFeatures(
                         control, local, peers, keys, storage.volumes, repositories, stamps);

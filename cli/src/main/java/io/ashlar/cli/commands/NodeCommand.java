@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
             JoinCommand.class,
             RejoinCommand.class,
             EnrollCommand.class,
-            RunCommand.class
+            RunCommand.class,
+            MaintenanceCommand.class
         },
         addMethodSubcommands = false)
 public final class NodeCommand {
@@ -72,8 +73,8 @@ public final class NodeCommand {
     @Command(
             name = "ok-to-stop",
             description = {
-                "Check whether nodes can be stopped together now, without losing the Raft majority"
-                        + " or the availability of a placement group.",
+                "Check whether nodes can be stopped together now, without losing the Raft majority,"
+                        + " a placement group or a host's last path.",
                 "The exit code is 0 if they can. Otherwise it is 1, and the reasons are printed."
             })
     int okToStop(

@@ -58,7 +58,8 @@ final class WorkerChoice {
                                 < TASKS_PER_NODE_AND_REPOSITORY_MAX)
                 .min(
                         Comparator.comparing((NodeRecord node) ->
-                                        node.adminState() != NodeRecord.AdminState.ACTIVE)
+                                        node.adminState() != NodeRecord.AdminState.ACTIVE
+                                                || node.isInMaintenance())
                                 .thenComparing(order)
                                 .thenComparing(NodeRecord::id))
                 .map(NodeRecord::process);

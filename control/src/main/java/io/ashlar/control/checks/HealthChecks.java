@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Runs all checks, and applies the mutes. The result feeds status, the API and the metrics. */
 public final class HealthChecks {
@@ -68,11 +69,12 @@ public final class HealthChecks {
                 survey.state().administration().mutes().stream()
                         .filter(mute -> mute.isActive(survey.nowMillis()))
                         .toList();
+        var maintenance = new MaintenanceChecks(survey);
         List<Condition> found =
-                check(survey).stream()
+                check(survey, maintenance).stream()
                         .map(condition ->
                                 LockChecks.mayBeMuted(survey.state(), condition.code())
-                                        ? applyMutes(condition, mutes)
+                                        ? applyMutes(condition, mutes, maintenance)
                                         : condition)
                         .toList();
         List<Condition> conditions = Causes.arrange(survey, found);
@@ -95,12 +97,13 @@ public final class HealthChecks {
                 .toList();
     }
 
-    private static List<Condition> check(ClusterSurvey survey) {
+    private static List<Condition> check(ClusterSurvey survey, MaintenanceChecks maintenance) {
         var raised = new Raised();
         new AvailabilityChecks(survey, raised).run();
         new LayoutChecks(survey, raised).run();
         new CodingChecks(survey, raised).run();
         new NodeChecks(survey, raised).run();
+        maintenance.run(raised);
 
         new LinkChecks(survey, raised).run();
         new StorageChecks(survey, raised).run();
@@ -137,8 +140,9 @@ public final class HealthChecks {
         }
     }
 
-    private static Condition applyMutes(Condition condition, List<HealthMute> mutes) {
-        return mutes.stream()
+    private static Condition applyMutes(
+            Condition condition, List<HealthMute> mutes, MaintenanceChecks maintenance) {
+        return Stream.concat(mutes.stream(), maintenance.muteOf(condition).stream())
                 .filter(mute -> covers(mute, condition))
                 .max(Comparator.comparingLong(HealthMute::untilMillis))
                 .map(mute -> condition.toBuilder().mutedUntil(view(mute).until()).build())

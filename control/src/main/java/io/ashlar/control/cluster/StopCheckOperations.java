@@ -2,22 +2,27 @@ package io.ashlar.control.cluster;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.StopObstacle;
+import io.ashlar.control.checks.survey.ClusterSurvey;
+import io.ashlar.control.checks.survey.PathSurvey;
 import io.ashlar.control.checks.survey.StopObstacles;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.metadata.state.ControlState;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether nodes can be stopped together without losing the Raft majority or a placement
- * group. The answer describes the present and reserves nothing. A node that does not answer counts
- * as stopped.
+ * Decides whether nodes can be stopped together without losing the Raft majority, a placement group
+ * or a host's last path. The answer describes the present and reserves nothing.
  */
-public record StopCheckOperations(ControlAccess control, ClusterOperations cluster) {
+public record StopCheckOperations(
+        ControlAccess control, ClusterOperations cluster, Supplier<Schemas.HostPaths> hostPaths) {
 
     /**
      * @param list node ids, separated by commas
@@ -33,12 +38,27 @@ public record StopCheckOperations(ControlAccess control, ClusterOperations clust
         for (String id : list.split(",", -1)) {
             stopped.add(Lookup.node(state, id).id().value());
         }
-        List<StopObstacle> obstacles = StopObstacles.of(cluster.survey(state), stopped);
+        List<StopObstacle> obstacles = obstacles(state, stopped, Optional.of(paths()));
+        return new Schemas.StopCheck(obstacles.isEmpty(), List.copyOf(stopped), obstacles);
+    }
+
+    PathSurvey paths() {
+        return PathSurvey.of(hostPaths.get());
+    }
+
+    /**
+     * @param paths empty if hosts may lose their last path
+     */
+    List<StopObstacle> obstacles(
+            ControlState state, Set<Integer> stopped, Optional<PathSurvey> paths) {
+        ClusterSurvey survey = cluster.survey(state);
+        List<StopObstacle> obstacles = new ArrayList<>(StopObstacles.of(survey, stopped));
+        paths.ifPresent(known -> obstacles.addAll(known.obstacles(survey, stopped)));
         Schemas.Condition wait = cluster.localStatus().upgradeWait().orElse(null);
         if (wait != null && !obstacles.isEmpty()) {
             // No node catches up during that wait, so only its own remedy helps.
-            obstacles = List.of(new StopObstacle(wait.code(), wait.message(), wait.remedy()));
+            return List.of(new StopObstacle(wait.code(), wait.message(), wait.remedy()));
         }
-        return new Schemas.StopCheck(obstacles.isEmpty(), List.copyOf(stopped), obstacles);
+        return obstacles;
     }
 }

@@ -33,6 +33,8 @@ final class RequiredRole {
                 yield job == null ? Role.ADMIN : of(job.kind());
             }
             case ClusterCommand.SetAdminState _,
+                    ClusterCommand.BeginMaintenance _,
+                    ClusterCommand.EndMaintenance _,
                     ClusterCommand.SetNode _,
                     ClusterCommand.SetNodeSite _,
                     ClusterCommand.SetDeviceClass _,

@@ -7,6 +7,7 @@ import io.ashlar.common.Naa;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.control.core.Lookup;
+import io.ashlar.control.core.Timestamps;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.NodeRecord.AdminState;
 import io.ashlar.metadata.cluster.PgConfig;
@@ -131,7 +132,16 @@ public final class ClusterViews {
                 UpgradeViews.build(state, node.id()),
                 CodingViews.anyPool(state, coding -> coding.holdsOn(node.id())),
                 flag(node.isWitness()),
-                LayoutViews.site(node.site()));
+                LayoutViews.site(node.site()),
+                maintenanceUntil(node));
+    }
+
+    /** Null unless the node is in maintenance. */
+    public static @Nullable String maintenanceUntil(NodeRecord node) {
+        return node.settings()
+                .maintenance()
+                .map(each -> Timestamps.of(each.untilMillis()))
+                .orElse(null);
     }
 
     private @Nullable String obstacle(NodeRecord node) {

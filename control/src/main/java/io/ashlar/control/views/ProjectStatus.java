@@ -85,6 +85,7 @@ public final class ProjectStatus {
                 node.build(),
                 null,
                 node.witness(),
-                node.site());
+                node.site(),
+                node.maintenanceUntil());
     }
 }

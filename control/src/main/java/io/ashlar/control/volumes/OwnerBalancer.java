@@ -171,9 +171,7 @@ public final class OwnerBalancer {
         Set<NodeId> usable = new TreeSet<>(paths.keySet());
         usable.removeIf(id -> {
             NodeRecord node = state.nodes().get(id);
-            return node == null
-                    || node.adminState() != NodeRecord.AdminState.ACTIVE
-                    || known.yields(id);
+            return node == null || !node.takesVolumes() || known.yields(id);
         });
         Map<String, Set<NodeId>> reached = new HashMap<>();
         paths.forEach((node, ofNode) ->

@@ -82,8 +82,10 @@ public record OwnerOperations(
             case NOT_ACTIVE ->
                     ControlException.conflict(
                             "not_active",
-                            "node " + node + " takes no volumes: it is cordoned or being drained",
-                            "uncordon it, or choose another node");
+                            "node "
+                                    + node
+                                    + " takes no volumes: it is cordoned, being drained or in maintenance",
+                            "uncordon it or end its maintenance, or choose another node");
             case SILENT ->
                     ControlException.conflict(
                             "node_silent",

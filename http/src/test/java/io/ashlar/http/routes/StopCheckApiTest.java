@@ -2,6 +2,7 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.StopCheck;
 import io.ashlar.api.Schemas.StopObstacle;
 import io.ashlar.common.NodeId;
@@ -11,12 +12,20 @@ import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.planning.Planner;
 import io.ashlar.testsupport.Fixtures;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes 1 to 3 vote and hold a pool of three replicas, of which writes need two. */
 class StopCheckApiTest extends ApiFixture {
+    @BeforeEach
+    void reportNoPaths() {
+        var none = new Schemas.HostPaths(List.of(), List.of(), true, null);
+        IntStream.of(2, 3, 4).forEach(node -> peerPaths.put(new NodeId(node), none));
+    }
+
     private ApiResponse ask(String nodes) {
         return query("GET", "/v1/ok-to-stop", "nodes=" + nodes, "");
     }

@@ -20,6 +20,7 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /** The commands for nodes, pools, placement groups, upgrades and recoveries. */
@@ -201,6 +202,22 @@ public sealed interface ClusterCommand extends Command {
      */
     record SetAdminState(NodeId node, NodeRecord.AdminState state, JobStamp stamp)
             implements ClusterCommand {}
+
+    /**
+     * Begins a node's maintenance, or replaces its present one.
+     *
+     * @param expected the nodes that were in maintenance when the stop was checked; rejected if
+     *     they have changed
+     */
+    record BeginMaintenance(NodeId node, Maintenance maintenance, SortedSet<NodeId> expected)
+            implements ClusterCommand, Version6 {
+        public BeginMaintenance {
+            expected = Collections.unmodifiableSortedSet(new TreeSet<>(expected));
+        }
+    }
+
+    /** Ends a node's maintenance. Rejected unless it has one with that deadline. */
+    record EndMaintenance(NodeId node, long untilMillis) implements ClusterCommand, Version6 {}
 
     /** Drains a node in favor of a named successor. The result's value is the drain's job id. */
     record ReplaceNode(NodeId node, NodeId heir, JobStamp stamp) implements ClusterCommand {}

@@ -98,7 +98,11 @@ public record NodeRecord(
 
     /** Whether it may become the owner of a volume. */
     public boolean takesVolumes() {
-        return adminState == AdminState.ACTIVE && !isWitness();
+        return adminState == AdminState.ACTIVE && !isWitness() && !isInMaintenance();
+    }
+
+    public boolean isInMaintenance() {
+        return settings.maintenance().isPresent();
     }
 
     /** Empty until the node has reported it. */
@@ -198,7 +202,8 @@ public record NodeRecord(
             Optional<NodeId> heir,
             SortedSet<DeviceId> drainingDevices,
             String site,
-            SortedMap<DeviceId, DeviceClass> classes)
+            SortedMap<DeviceId, DeviceClass> classes,
+            Optional<Maintenance> maintenance)
             implements NodeRecordSettingsBuilder.With {
         public static final Settings NONE = new Settings(0, "", Optional.empty());
 
@@ -209,7 +214,14 @@ public record NodeRecord(
 
         /** Without a site and settings of devices. */
         public Settings(int weight, String failureDomain, Optional<NodeId> heir) {
-            this(weight, failureDomain, heir, new TreeSet<>(), "", new TreeMap<>());
+            this(
+                    weight,
+                    failureDomain,
+                    heir,
+                    new TreeSet<>(),
+                    "",
+                    new TreeMap<>(),
+                    Optional.empty());
         }
 
         public Settings withWeightAndDomain(int otherWeight, String domain) {

@@ -19,6 +19,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -143,6 +144,8 @@ public final class ControlLoop {
             pending++;
             if (job instanceof VolumeCommand.PurgeVolume purge) {
                 purge(state, purge, stamp.millis());
+            } else if (job instanceof ClusterCommand.EndMaintenance end) {
+                endMaintenance(state, end, stamp.millis());
             } else {
                 metadata.submit(job, shard, outcome -> onEnd(job.toString(), problem(outcome)));
             }
@@ -186,7 +189,6 @@ public final class ControlLoop {
                                 .anyMatch(group -> Situation.holds(group, node.id())));
     }
 
-    /** Purges a volume with an audit log entry, like an API request. */
     private void purge(ControlState state, VolumeCommand.PurgeVolume purge, long millis) {
         String name = state.nameOf(purge.volume());
         VolumeRecord volume = state.volumes().get(purge.volume());
@@ -194,25 +196,45 @@ public final class ControlLoop {
                 volume != null && volume.isDeleted()
                         ? " has no snapshots or clones any more"
                         : " had its time in the trash";
+        submitAudited(
+                purge,
+                millis,
+                "DELETE /v1/trash/" + purge.volume().value(),
+                name + reason,
+                "is purged");
+    }
+
+    private void endMaintenance(
+            ControlState state, ClusterCommand.EndMaintenance end, long millis) {
+        boolean hasExpired =
+                Optional.ofNullable(state.nodes().get(end.node()))
+                        .flatMap(node -> node.settings().maintenance())
+                        .filter(maintenance -> maintenance.hasExpired(millis))
+                        .isPresent();
+        submitAudited(
+                end,
+                millis,
+                "DELETE /v1/nodes/%s/maintenance".formatted(end.node().value()),
+                "the maintenance of node %s %s"
+                        .formatted(
+                                end.node().value(),
+                                hasExpired ? "expired" : "yielded to another failure"),
+                "has ended");
+    }
+
+    /** Submits a command with an audit log entry, like an API request. */
+    private void submitAudited(
+            Command command, long millis, String request, String reason, String result) {
         AdminRequest asked =
-                new AdminRequest(
-                        "",
-                        0,
-                        0,
-                        self,
-                        millis,
-                        "cluster",
-                        "",
-                        "DELETE /v1/trash/" + purge.volume().value(),
-                        name + reason);
+                new AdminRequest("", 0, 0, self, millis, "cluster", "", request, reason);
         metadata.submit(
-                new AccessCommand.Administer(asked, purge),
+                new AccessCommand.Administer(asked, command),
                 shard,
                 outcome -> {
                     if (outcome instanceof Outcome.Applied) {
-                        LOG.info("{}{}, and is purged", name, reason);
+                        LOG.info("{}, and {}", reason, result);
                     }
-                    onEnd(purge.toString(), problem(outcome));
+                    onEnd(command.toString(), problem(outcome));
                 });
     }
 

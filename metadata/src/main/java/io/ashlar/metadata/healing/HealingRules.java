@@ -33,7 +33,11 @@ public record HealingRules(Set<Rule> off) {
         /** A scrub is done when every group was reported, also those of unresponsive primaries. */
         SCRUB_ALL,
         /** A group's primary must reach its replicas and all other primaries. */
-        LINKED_LEADS
+        LINKED_LEADS,
+        /** A node in maintenance is not rebuilt, however long it is down. */
+        MAINTENANCE_HOLDS,
+        /** A maintenance ends when it expires, or another failure leaves one replica. */
+        MAINTENANCE_ENDS
     }
 
     /** The production rules. */

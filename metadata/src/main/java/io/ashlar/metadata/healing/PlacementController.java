@@ -6,6 +6,7 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.Maintenance;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.NodeRecord.AdminState;
 import io.ashlar.metadata.cluster.PgConfig;
@@ -60,6 +61,7 @@ public final class PlacementController {
     private final ReturningNodes returns = new ReturningNodes();
     private final CopyPointTimes copyPoints = new CopyPointTimes();
     private final TrashTimes trashTimes = new TrashTimes();
+    private final MaintenanceEnds maintenanceEnds = new MaintenanceEnds();
 
     /**
      * @param rules {@link HealingRules#ALL} in production
@@ -74,7 +76,7 @@ public final class PlacementController {
      * The changes to make now.
      *
      * @param retargets new targets and preferred primaries
-     * @param volumes new owners for the volumes of draining nodes
+     * @param volumes new owners for the volumes of nodes that drain or are in maintenance
      * @param jobs changes of pools, job starts and updates, and expiries of trashed volumes and
      *     copy points
      */
@@ -90,6 +92,7 @@ public final class PlacementController {
         }
         copyPoints.restart();
         trashTimes.restart();
+        maintenanceEnds.restart();
     }
 
     /**
@@ -111,13 +114,15 @@ public final class PlacementController {
         List<Command> commands = new ArrayList<>();
         PoolChanges changes = new PoolChanges(situation);
         FragmentPlans fragments = new FragmentPlans(situation);
+        SortedSet<NodeId> holding = Maintenance.nodesIn(state.nodes());
+        holding.addAll(situation.silent());
         for (Pool pool : state.pools().values()) {
             Optional<Command> change = changes.next(pool);
             change.ifPresent(commands::add);
             fragments.next(pool).ifPresent(commands::add);
             if (!(change.orElse(null)
                     instanceof ClusterCommand.SplitPool)) { // smaller groups move less
-                plans.retarget(state, pool, situation.leaving(), situation.silent(), links)
+                plans.retarget(state, pool, situation.leaving(), holding, links)
                         .forEach(moves::take);
             }
         }
@@ -127,12 +132,18 @@ public final class PlacementController {
             commands.addAll(DeletedVolumes.step(state, stamp, CHANGES_MAX));
         }
         commands.addAll(copyPoints.step(state, nowNanos, CHANGES_MAX));
+        if (rules.has(Rule.MAINTENANCE_ENDS)) {
+            commands.addAll(maintenanceEnds.step(situation, nowNanos, stamp.millis()));
+        }
         return new Plan(moves.taken, volumes(situation, links), commands);
     }
 
     private Situation situation(
             ControlState state, Predicate<ProcessId> isReachable, long nowNanos) {
         Downtime.Absent absent = silence.update(state, isReachable, nowNanos);
+        if (rules.has(Rule.MAINTENANCE_HOLDS)) {
+            absent = absent.exceptMaintenance(state);
+        }
         SortedSet<NodeId> back = returns.update(state, absent.silent(), nowNanos);
         return Situation.of(state, absent.silent(), absent.away(), back, rules);
     }
@@ -265,7 +276,8 @@ public final class PlacementController {
     }
 
     /**
-     * Assigns each volume of a draining node to the responsive active node that owns the fewest.
+     * Assigns each volume of a node that drains or is in maintenance to the responsive active node
+     * that owns the fewest.
      */
     private static SortedMap<VolumeId, NodeId> volumes(Situation situation, Links links) {
         ControlState state = situation.state();
@@ -276,10 +288,7 @@ public final class PlacementController {
         TreeMap<VolumeId, NodeId> moves = new TreeMap<>();
         for (VolumeRecord volume : state.volumes().values()) {
             NodeRecord owner = state.nodes().get(volume.owner().node());
-            if (owner == null
-                    || owner.adminState() != AdminState.DRAINING
-                    || !situation.leaving().contains(owner.id())
-                    || moves.size() >= VOLUMES_MAX) {
+            if (owner == null || !givesUpVolumes(situation, owner) || moves.size() >= VOLUMES_MAX) {
                 continue;
             }
             NodeId heir = heir(state, volume, situation.silent(), links, owned);
@@ -289,6 +298,12 @@ public final class PlacementController {
             }
         }
         return moves;
+    }
+
+    private static boolean givesUpVolumes(Situation situation, NodeRecord owner) {
+        return (owner.adminState() == AdminState.DRAINING
+                        && situation.leaving().contains(owner.id()))
+                || (owner.isInMaintenance() && !situation.silent().contains(owner.id()));
     }
 
     private static @Nullable NodeId heir(

@@ -94,7 +94,7 @@ public final class VoterLoop {
         if (isChangePending || voters.isEmpty() || !faults.hearsMajority()) {
             return;
         }
-        switch (Votes.next(state, voters, self, absent)) {
+        switch (Votes.next(state, voters, self, absent.exceptMaintenance(state))) {
             case Votes.Step.Keep() -> {}
             case Votes.Step.HandOver(NodeId to) -> {
                 LOG.info("{} hands the lead of the control plane to {}", self, to);

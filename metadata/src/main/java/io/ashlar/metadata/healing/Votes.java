@@ -2,6 +2,7 @@ package io.ashlar.metadata.healing;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.access.Administration;
+import io.ashlar.metadata.cluster.Maintenance;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.NodeRecord.AdminState;
 import io.ashlar.metadata.engine.Voter;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -42,7 +44,7 @@ public final class Votes {
         /** No change. */
         record Keep() implements Step {}
 
-        /** The leader, which is to lose its vote, hands over first. */
+        /** The leader hands over, since it is to lose its vote or is in maintenance. */
         record HandOver(NodeId to) implements Step {}
 
         /** The new voters. */
@@ -57,6 +59,13 @@ public final class Votes {
      */
     public static Step next(
             ControlState state, List<Voter> voters, NodeId leader, Downtime.Absent absent) {
+        SortedSet<NodeId> unavailable = Maintenance.nodesIn(state.nodes());
+        if (unavailable.contains(leader)) {
+            unavailable.addAll(absent.silent());
+            if (handOver(voters, leader, List.of(), unavailable) instanceof Step.HandOver step) {
+                return step;
+            }
+        }
         List<NodeRecord> candidates = candidates(state, voters, absent.silent());
         List<NodeId> leaving = leaving(state, voters, leader, absent);
         int wanted = wanted(state, voters);
@@ -229,7 +238,7 @@ public final class Votes {
     private static List<NodeRecord> candidates(
             ControlState state, List<Voter> voters, Set<NodeId> silent) {
         return state.nodes().values().stream()
-                .filter(node -> node.adminState() == AdminState.ACTIVE)
+                .filter(node -> node.adminState() == AdminState.ACTIVE && !node.isInMaintenance())
                 .filter(node -> !silent.contains(node.id()))
                 .filter(node -> voters.stream().noneMatch(v -> v.node().equals(node.id())))
                 .toList();

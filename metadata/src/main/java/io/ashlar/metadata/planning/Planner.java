@@ -3,6 +3,7 @@ package io.ashlar.metadata.planning;
 import io.ashlar.common.Check;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
+import io.ashlar.metadata.cluster.Maintenance;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.NodeRecord.AdminState;
 import io.ashlar.metadata.cluster.PgConfig;
@@ -108,6 +109,7 @@ public final class Planner {
                                     holding));
         }
         String home = Topology.homeOf(pool);
+        Set<NodeId> inMaintenance = Maintenance.nodesIn(state.nodes());
         List<SortedSet<NodeId>> targets = new ArrayList<>(groups.size());
         List<SortedSet<NodeId>> candidates = new ArrayList<>(groups.size());
         for (int i = 0; i < groups.size(); i++) {
@@ -115,6 +117,7 @@ public final class Planner {
             targets.add(kept);
             TreeSet<NodeId> mayLead = new TreeSet<>(kept);
             mayLead.removeAll(leaving);
+            mayLead.removeAll(inMaintenance);
             candidates.add(
                     preferring(
                             home, links.leaders(mayLead.isEmpty() ? kept : mayLead, kept), state));

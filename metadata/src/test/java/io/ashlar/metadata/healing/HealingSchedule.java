@@ -7,6 +7,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
 import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.Maintenance;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.NodeRecord.AdminState;
@@ -29,6 +30,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -54,7 +57,6 @@ final class HealingSchedule {
     private static final long AWAY_NANOS = 600 * SECOND;
     private static final ClusterSettings SETTINGS =
             new ClusterSettings(Duration.ofSeconds(600), 2, true, 1 << 20, 1 << 30);
-    private static final JobStamp LOOP = new JobStamp(new NodeId(1), 5, false);
 
     private final Random random;
     private final Fixture cluster = new Fixture();
@@ -64,8 +66,14 @@ final class HealingSchedule {
     private final TreeSet<NodeId> rebuildsNotWanted = new TreeSet<>();
     private int leader;
 
+    /** In the state from which the last plan was made. */
+    private Set<NodeId> inMaintenance = Set.of();
+
     /** Each node's accumulated absence under the present leader. */
     private final TreeMap<NodeId, Long> absentNanos = new TreeMap<>();
+
+    /** Since when a node in maintenance has had a group without another working replica. */
+    private final TreeMap<NodeId, Long> exposedSince = new TreeMap<>();
 
     private long nowNanos;
 
@@ -97,13 +105,14 @@ final class HealingSchedule {
     void run() {
         for (int i = 0; i < STEPS; i++) {
             pass((1 + random.nextInt(random.nextInt(10) == 0 ? 400 : 20)) * SECOND);
-            switch (random.nextInt(12)) {
+            switch (random.nextInt(13)) {
                 case 0 -> comeOrGo();
                 case 1 -> changeLeader();
                 case 2 -> start();
                 case 3, 4 -> wish();
                 case 5 -> report();
                 case 6 -> moveAReplica();
+                case 7 -> beginOrEndMaintenance();
                 default -> reconfigureSome();
             }
             look();
@@ -119,6 +128,23 @@ final class HealingSchedule {
         }
     }
 
+    private void beginOrEndMaintenance() {
+        NodeRecord node = cluster.state().nodes().get(anyNode());
+        SortedSet<NodeId> present = Maintenance.nodesIn(cluster.state().nodes());
+        if (node.isInMaintenance()) {
+            long until = node.settings().maintenance().orElseThrow().untilMillis();
+            cluster.applied(new ClusterCommand.EndMaintenance(node.id(), until));
+        } else if (present.isEmpty()) {
+            long until = nowMillis() + 1000L * (1 + random.nextInt(3000));
+            var maintenance = new Maintenance(nowMillis(), until, new TreeSet<>());
+            cluster.applied(new ClusterCommand.BeginMaintenance(node.id(), maintenance, present));
+        }
+    }
+
+    private long nowMillis() {
+        return nowNanos / 1_000_000;
+    }
+
     private void pass(long nanos) {
         nowNanos += nanos;
         absentNanos.replaceAll((node, absent) ->
@@ -131,6 +157,7 @@ final class HealingSchedule {
     private void changeLeader() {
         leader = 1 - leader;
         absentNanos.clear();
+        exposedSince.clear();
         stewards.get(leader).restart();
     }
 
@@ -260,12 +287,16 @@ final class HealingSchedule {
 
     private void look() {
         ControlState state = cluster.state();
+        var stamp = new JobStamp(new NodeId(1), nowMillis(), false);
+        inMaintenance = Maintenance.nodesIn(state.nodes());
+        inMaintenance.stream().filter(this::hears).forEach(absentNanos::remove);
         PlacementController.Plan plan =
                 stewards.get(leader)
-                        .step(state, p -> hears(p.node()), Links.INTACT, nowNanos, LOOP);
+                        .step(state, p -> hears(p.node()), Links.INTACT, nowNanos, stamp);
         plan.jobs().forEach(command -> judge(state, command));
         plan.retargets().forEach(retarget -> judge(state, retarget));
         plan.jobs().forEach(cluster::applied);
+        judgeMaintenance(cluster.state());
         TreeMap<NodeId, Integer> before = busy();
         plan.retargets().forEach(cluster::applied);
         busy().forEach((node, count) -> {
@@ -326,6 +357,28 @@ final class HealingSchedule {
         }
     }
 
+    private void judgeMaintenance(ControlState state) {
+        Set<NodeId> exposed = new TreeSet<>();
+        for (NodeId node : Maintenance.nodesIn(state.nodes())) {
+            if (state.nodes().get(node).settings().maintenance().orElseThrow().untilMillis()
+                    <= nowMillis()) {
+                throw new Violation("the maintenance of " + node + " has not expired");
+            }
+            // With two replicas, another failure has happened if no other member works.
+            if (state.placementGroups().values().stream()
+                    .filter(group -> Situation.holds(group, node) && group.targets().size() > 1)
+                    .anyMatch(group ->
+                            group.members().keySet().stream()
+                                    .noneMatch(other -> !other.equals(node) && hears(other)))) {
+                exposed.add(node);
+                if (nowNanos - exposedSince.computeIfAbsent(node, _ -> nowNanos) > 10 * SECOND) {
+                    throw new Violation("the maintenance of " + node + " does not yield");
+                }
+            }
+        }
+        exposedSince.keySet().retainAll(exposed);
+    }
+
     private void judgeRebuild(NodeId node) {
         if (rebuildsNotWanted.contains(node)) {
             throw new Violation("a cancelled rebuild begins again by itself");
@@ -336,7 +389,9 @@ final class HealingSchedule {
     }
 
     private boolean isAway(NodeId node) {
-        return silentSince.containsKey(node) && absentNanos.getOrDefault(node, 0L) > AWAY_NANOS;
+        return silentSince.containsKey(node)
+                && absentNanos.getOrDefault(node, 0L) > AWAY_NANOS
+                && !inMaintenance.contains(node);
     }
 
     private static void judgeEnd(ControlState state, JobRecord job) {

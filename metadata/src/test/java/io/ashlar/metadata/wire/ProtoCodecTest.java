@@ -318,6 +318,9 @@ class ProtoCodecTest {
                     new ProjectCommand.SetQuotas("acme", new ProjectAmounts(1, 2, 3, 4, 0, 6)),
                     new ClusterCommand.ReportRestore(Fixture.process(2, 20)),
                     new ClusterCommand.NameCluster("north"),
+                    new ClusterCommand.BeginMaintenance(
+                            new NodeId(2), SnapshotHistory.MAINTENANCE, Fixture.nodes(1, 3)),
+                    new ClusterCommand.EndMaintenance(new NodeId(2), 9000),
                     new HostCommand.ReviewLuns(1, 2, new TreeSet<>(Set.of("", "iqn.a")), 3),
                     new HostCommand.ReportViews(
                             Fixture.process(2, 20),

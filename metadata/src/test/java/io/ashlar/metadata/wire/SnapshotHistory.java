@@ -37,6 +37,7 @@ import io.ashlar.metadata.cluster.FragmentLayout;
 import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.GroupSet;
 import io.ashlar.metadata.cluster.History;
+import io.ashlar.metadata.cluster.Maintenance;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
@@ -105,6 +106,9 @@ import java.util.function.UnaryOperator;
  * say. A new version adds a step at the end, and changes none.
  */
 final class SnapshotHistory {
+    static final Maintenance MAINTENANCE =
+            new Maintenance(1000, 9000, new TreeSet<>(Set.of("iqn.a")));
+
     static final SnapshotSchedule LOCKING =
             new SnapshotSchedule(
                     "locking", new TreeSet<>(Set.of(new VolumeId(1))), 3600, 60, 2, 1000, 7200);
@@ -565,6 +569,7 @@ final class SnapshotHistory {
                 state.withMappingBook(
                         state.mappingBook()
                                 .withViewer(new ViewerId("iqn.a", "800000000001"), viewer));
+        state = state.withNode(inMaintenance(state.nodes().firstEntry().getValue()));
         return new Snapshot(state, snapshot.sessions());
     }
 
@@ -868,5 +873,9 @@ final class SnapshotHistory {
                                                         new NodeId(1),
                                                         Optional.of(volume),
                                                         deadline))));
+    }
+
+    private static NodeRecord inMaintenance(NodeRecord node) {
+        return node.with(node.settings().withMaintenance(Optional.of(MAINTENANCE)));
     }
 }

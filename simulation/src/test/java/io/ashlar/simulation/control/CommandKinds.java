@@ -56,6 +56,8 @@ final class CommandKinds {
                     """,
                     "it only changes the text of notifications",
                     "NameCluster",
+                    "it changes no volume or snapshot; HealingSchedule issues it",
+                    "BeginMaintenance EndMaintenance",
                     "it only adds protection",
                     "CreateMirror HardenVolume",
                     "it only orders the hosts' I/O",

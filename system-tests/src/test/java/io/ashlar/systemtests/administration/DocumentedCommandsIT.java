@@ -150,7 +150,8 @@ final class DocumentedCommandsIT {
                         TIMEOUT,
                         () -> cluster.api(1).node(4).path("up").asBoolean());
             }
-            case "ashlar node ok-to-stop 2" -> cluster.awaitHealthy();
+            case "ashlar node maintenance begin 2 --for 2h", "ashlar node ok-to-stop 2" ->
+                    cluster.awaitHealthy();
             case "ashlar node remove 2" -> {
                 awaitJobs(cluster);
                 cluster.stopNode(2);

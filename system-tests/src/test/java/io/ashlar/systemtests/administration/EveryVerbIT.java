@@ -393,6 +393,9 @@ final class EveryVerbIT {
                 TIMEOUT,
                 () -> cluster.api(1).get("/v1/ok-to-stop?nodes=3").path("ok").asBoolean());
         verbs.run("node ok-to-stop", "3");
+        verbs.run("node maintenance begin", "3", "--for", "10min");
+        assertThat(cluster.api(1).node(3).path("primaries").asInt()).isZero();
+        verbs.run("node maintenance end", "3");
         verbs.run("node cordon", "3");
         verbs.run("node uncordon", "3");
         verbs.run("node set", "3", "--weight", "auto");

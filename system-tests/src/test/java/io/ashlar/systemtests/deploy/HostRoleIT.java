@@ -131,13 +131,15 @@ final class HostRoleIT {
 
     @Test
     @Order(6)
-    void thePatternLimitsNvmePathsAndAllPathsReturnAfterAReboot() throws Exception {
+    void thePatternLimitsNvmePathsAndAllPathsReturnAfterARebootEvenOfANodeThatWasDown()
+            throws Exception {
         String[] selected = {cluster.node(1).address(), cluster.node(3).address()};
         applyRole("ashlar_host_protocol=nvme ashlar_host_portal_pattern=113.1[13]:").orThrow();
         assertThat(nvmePaths()).containsExactlyInAnyOrder(selected);
 
         String bootId = "cat /proc/sys/kernel/random/boot_id";
         String before = ssh(bootId);
+        cluster.ssh(3, "systemctl stop ashlar");
         SERVERS.ssh(host, "systemctl reboot");
         Waiting.until(
                 "the host has rebooted",
@@ -148,6 +150,14 @@ final class HostRoleIT {
                                 .lines()
                                 .anyMatch(id -> !before.contains(id)));
         ssh("systemctl is-system-running --wait || true");
+        assertThat(nvmePaths()).containsExactly(cluster.node(1).address());
+        linux.awaitReadyPaths(4);
+
+        cluster.ssh(3, "systemctl start ashlar");
+        Waiting.until(
+                "the host connects to node 3",
+                InstalledCluster.TIMEOUT,
+                () -> nvmePaths().size() > 1);
         assertThat(nvmePaths()).containsExactlyInAnyOrder(selected);
         linux.awaitReadyPaths(6);
     }

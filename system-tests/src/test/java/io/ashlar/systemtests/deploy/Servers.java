@@ -26,6 +26,10 @@ final class Servers implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Path SCRIPTS = Packages.HOME.resolve("system-tests/src/test/servers");
     private static final String NETWORK = "203.0.113.";
+
+    /** Where the servers reach this process. */
+    static final String TEST_ADDRESS = NETWORK + 1;
+
     private static final String SWITCH = "ashlar-sw-" + ProcessHandle.current().pid();
 
     /** In a container, systemd ignores the disks in /etc/fstab. */
@@ -82,7 +86,7 @@ final class Servers implements AutoCloseable {
         String link = "ashd" + ProcessHandle.current().pid();
         ip("link add " + link + " type veth peer name test netns " + SWITCH);
         ip("-n " + SWITCH + " link set test master bridge0 up");
-        ip("addr add " + NETWORK + "1/27 dev " + link);
+        ip("addr add " + TEST_ADDRESS + "/27 dev " + link);
         ip("link set " + link + " up");
     }
 
@@ -228,7 +232,7 @@ final class Servers implements AutoCloseable {
      * Its link goes down, its data disks lose what is not flushed, and its processes are killed.
      */
     void cutPower(Server server, String... mountPoints) throws IOException, InterruptedException {
-        ssh(server, MOUNT_AT_BOOT).orThrow();
+        mountDisksAtBoot(server);
         ip("-n " + SWITCH + " link set " + server.name() + " down");
         Process machine = machines.get(server);
         ProcessHandle init =
@@ -241,6 +245,15 @@ final class Servers implements AutoCloseable {
         }
         init.destroyForcibly();
         Waiting.until(server.name() + " is off", TIMEOUT, () -> !machine.isAlive());
+    }
+
+    void mountDisksAtBoot(Server server) throws IOException, InterruptedException {
+        ssh(server, MOUNT_AT_BOOT).orThrow();
+    }
+
+    void powerOff(Server server) throws IOException, InterruptedException {
+        ssh(server, "systemctl poweroff"); // the connection may end first
+        Waiting.until(server.name() + " is off", TIMEOUT, () -> !machines.get(server).isAlive());
     }
 
     void powerOn(Server server) throws IOException, InterruptedException {

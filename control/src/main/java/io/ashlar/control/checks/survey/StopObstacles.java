@@ -5,6 +5,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.control.checks.conditions.HealthCode;
 import io.ashlar.control.views.HealthRules;
 import io.ashlar.metadata.cluster.FragmentRedundancy;
+import io.ashlar.metadata.cluster.Maintenance;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
@@ -17,12 +18,27 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What stopping some nodes would make unavailable. A node that does not answer counts as stopped.
+ * What stopping some nodes would make unavailable. A node that does not answer, or is in
+ * maintenance, counts as stopped.
  */
 public final class StopObstacles {
     private StopObstacles() {}
 
     public static List<StopObstacle> of(ClusterSurvey survey, Set<Integer> stopped) {
+        Set<Integer> reserved = ids(Maintenance.nodesIn(survey.state().nodes()));
+        reserved.removeAll(stopped);
+        if (reserved.isEmpty()) {
+            return ofStopping(survey, stopped);
+        }
+        Set<Integer> all = new TreeSet<>(stopped);
+        all.addAll(reserved);
+        String remedy = "wait for the end of the maintenance of these nodes: " + text(reserved);
+        return ofStopping(survey, all).stream()
+                .map(each -> new StopObstacle(each.code(), each.message(), remedy))
+                .toList();
+    }
+
+    private static List<StopObstacle> ofStopping(ClusterSurvey survey, Set<Integer> stopped) {
         ControlState state = survey.state();
         HealthRules health = new HealthRules(state, survey.answers());
         List<StopObstacle> obstacles = new ArrayList<>();

@@ -476,6 +476,12 @@ NODE_FLAPPING:
   remedy: Look for restarts and pauses in its log and in `journalctl -u ashlar`, and check its network.
   confirm: The condition ends after at most 24 s without a failure, and `ashlar events` shows no new one.
 
+NODE_IN_MAINTENANCE:
+  cause: An administrator or a playbook has begun the node's [maintenance](operations.md#stop-or-restart-a-node).
+  effect: The node counts as stopped. Its replicas are not rebuilt, and the conditions that its stop explains are muted.
+  remedy: Run `ashlar node maintenance end NODE` when the work is done.
+  confirm: The command says that the maintenance has ended.
+
 NODE_NOT_STARTED:
   cause: A node has joined a secure cluster, but has never started.
   effect: An unused machine holds valid credentials for the cluster.

@@ -27,6 +27,8 @@ public final class ClusterRules {
             case ClusterCommand.Announce c -> UpgradeRules.announce(step, c);
             case ClusterCommand.FinalizeUpgrade c -> UpgradeRules.finalizeUpgrade(step, c);
             case ClusterCommand.SetAdminState c -> NodeRules.setAdminState(step, c);
+            case ClusterCommand.BeginMaintenance c -> MaintenanceRules.begin(step, c);
+            case ClusterCommand.EndMaintenance c -> MaintenanceRules.end(step, c);
             case ClusterCommand.ReplaceNode c -> NodeRules.replace(step, c);
             case ClusterCommand.SetNode c -> keepingLayouts(step, NodeRules.set(step, c));
             case ClusterCommand.ReturnNode c -> NodeRules.returnNode(step, c);
