@@ -4668,6 +4668,9 @@ components:
         next: {type: string, format: date-time, description: When the next snapshot is due}
         surplus: {type: [integer, 'null'], description: Number of snapshots beyond the retention count; they are deleted when the next one is taken}
         lockSeconds: {type: [integer, 'null'], format: int64, description: 'How long each of its snapshots is locked'}
+        labels: {type: [array, 'null'], items: {type: string}}
+        project: {type: [string, 'null']}
+        selectedVolumes: {type: [array, 'null'], items: {type: string}, description: 'Its other volumes, by labels and project'}
     SetSchedule:
       type: object
       additionalProperties: false
@@ -4679,6 +4682,8 @@ components:
         lockSeconds: {type: [integer, 'null'], format: int64, description: 'How long to lock each snapshot; unchanged if absent'}
         addVolumes: {type: [array, 'null'], items: {type: string}, description: 'Instead of volumes: adds these, and keeps the others'}
         removeVolumes: {type: [array, 'null'], items: {type: string}, description: 'Instead of volumes: removes these, which may also be deleted ones'}
+        labels: {type: [array, 'null'], items: {type: string}, description: 'KEY or KEY=VALUE. Also selects the volumes that have all of them, now or later, in the project of its name; unchanged if absent. Needs format version 6'}
+        project: {type: [string, 'null'], description: 'The project of its name: also selects all its volumes, or with labels those that match; empty for none, and unchanged if absent'}
     BackupRepository:
       type: object
       required: [name, url]

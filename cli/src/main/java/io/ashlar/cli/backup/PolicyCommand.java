@@ -99,14 +99,10 @@ final class PolicyCommand {
                 description = "Stop reporting the backups that the repository has lost.")
         boolean forgetLost;
 
-        private static @Nullable List<String> withoutEmpty(@Nullable List<String> words) {
-            return words == null ? null : words.stream().filter(word -> !word.isEmpty()).toList();
-        }
-
         Schemas.SetBackupPolicy request(Connection connection, @Nullable List<String> volumes) {
             return new Schemas.SetBackupPolicy(
                     repository,
-                    withoutEmpty(volumes),
+                    VolumeListOptions.withoutEmpty(volumes),
                     connection.optionalSeconds(every),
                     connection.offsetSeconds(at),
                     last,
@@ -115,7 +111,7 @@ final class PolicyCommand {
                     monthly,
                     connection.bytes(rate),
                     connection.optionalSeconds(verifyEvery),
-                    withoutEmpty(labels),
+                    VolumeListOptions.withoutEmpty(labels),
                     project,
                     forgetLost ? true : null,
                     changes.added(),

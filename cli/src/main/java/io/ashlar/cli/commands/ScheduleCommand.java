@@ -68,20 +68,46 @@ final class ScheduleCommand {
                             paramLabel = "TIME",
                             description =
                                     "Lock each snapshot for this long, for example 14d; 0 for no lock. Default: as before.")
-                    @Nullable String lock) {
+                    @Nullable String lock,
+            @Option(
+                            names = "--label",
+                            paramLabel = "KEY[=VALUE]",
+                            split = ",",
+                            description =
+                                    "Also snapshot every volume that has all of these labels, now or later; '' for none.")
+                    @Nullable List<String> labels,
+            @Option(
+                            names = "--project",
+                            paramLabel = "NAME",
+                            description =
+                                    "Also snapshot every volume of this project, or with --label those that match both; '' for none. Name such a schedule PROJECT:NAME.")
+                    @Nullable String project) {
         Schemas.SetSchedule wanted =
                 new Schemas.SetSchedule(
-                        volumes,
+                        VolumeListOptions.withoutEmpty(volumes),
                         connection.optionalSeconds(every),
                         connection.offsetSeconds(at),
                         keep,
                         connection.optionalSeconds(lock),
                         changes.added(),
-                        changes.removed());
+                        changes.removed(),
+                        VolumeListOptions.withoutEmpty(labels),
+                        project);
         connection.change(
                 Action.of("set schedule " + name).askingIf(false),
                 Api.setSchedule(name, wanted).checkingProtection(),
-                set -> "schedule " + name + " takes its next snapshot at " + set.next() + "\n");
+                set ->
+                        "schedule "
+                                + name
+                                + " takes its next snapshot at "
+                                + set.next()
+                                + selected(set)
+                                + "\n");
+    }
+
+    private static String selected(Schemas.Schedule schedule) {
+        List<String> selected = schedule.selectedVolumes();
+        return selected == null ? "" : "; volumes that it selects now: " + selected.size();
     }
 
     @Command(name = "list", description = "List the schedules, and when each is next due.")

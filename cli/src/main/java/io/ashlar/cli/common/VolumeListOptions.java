@@ -27,4 +27,9 @@ public final class VolumeListOptions {
     public @Nullable List<String> removed() {
         return removed;
     }
+
+    /** An empty word on the command line clears a list. */
+    public static @Nullable List<String> withoutEmpty(@Nullable List<String> words) {
+        return words == null ? null : words.stream().filter(word -> !word.isEmpty()).toList();
+    }
 }

@@ -7,6 +7,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -62,12 +63,27 @@ public final class VolumeText {
     public static String schedules(List<Schemas.Schedule> schedules) {
         return Table.of(schedules)
                 .column("SCHEDULE", Schemas.Schedule::name)
-                .column("VOLUMES", schedule -> names(schedule.volumes()))
+                .column("VOLUMES", VolumeText::members)
                 .column("EVERY", schedule -> TimeSpan.format(schedule.everySeconds()))
                 .column("AT", schedule -> "+" + TimeSpan.format(schedule.atSeconds()))
                 .column("KEEPS", VolumeText::retention)
                 .column("NEXT", Schemas.Schedule::next)
                 .render();
+    }
+
+    private static String members(Schemas.Schedule schedule) {
+        List<String> selected = schedule.selectedVolumes();
+        if (selected == null) {
+            return names(schedule.volumes());
+        }
+        List<String> criteria =
+                new ArrayList<>(Objects.requireNonNullElse(schedule.labels(), List.of()));
+        if (schedule.project() != null) {
+            criteria.add("project " + schedule.project());
+        }
+        return (String.join(" ", schedule.volumes())
+                        + " (%s by %s)".formatted(selected.size(), String.join(", ", criteria)))
+                .strip();
     }
 
     private static String retention(Schemas.Schedule schedule) {

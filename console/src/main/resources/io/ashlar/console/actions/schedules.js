@@ -1,13 +1,14 @@
 // Forms that change snapshot schedules.
 
 /** @import { SetSchedule } from "contract" */
-import { periodFields, textField, volumesField } from "../components/fields.js";
+import { periodFields, textField } from "../components/fields.js";
 import { openConfirmation, openForm } from "../components/form.js";
 import { path } from "../core/api.js";
 import { duration, SECONDS } from "../core/format.js";
 import { nothing } from "../core/libraries.js";
 import { load, requireUnused, unchanged, unchangedFromNow } from "../core/objects.js";
-import { parseCount, parseSeconds, parseVolumes } from "../core/parse.js";
+import { parseCount, parseSeconds } from "../core/parse.js";
+import { emptySelectionWarning, parseSelection, selectionFields } from "./selection.js";
 
 /** @param {string} [existing] the name of a schedule; a new one if absent */
 export async function editSchedule(existing) {
@@ -16,7 +17,7 @@ export async function editSchedule(existing) {
     title: schedule ? `Edit schedule ${schedule.name}` : "Create a schedule",
     content: [
       schedule ? nothing : textField("Name", "name", { hint: "The names of its snapshots start with it." }),
-      await volumesField(schedule?.volumes),
+      await selectionFields(schedule),
       periodFields(schedule ?? { everySeconds: SECONDS.h, atSeconds: 0 }),
       textField("Keep", "keep", {
         value: schedule?.keep ?? 24,
@@ -30,11 +31,11 @@ export async function editSchedule(existing) {
     ],
     submit: "Save",
     check: schedule ? unchanged("schedules", schedule) : ({ name }) => requireUnused("schedules", name),
-    change: ({ name, volumes, every, at, keep, lock }) => ({
+    change: ({ name, every, at, keep, lock, ...selection }) => ({
       method: "PUT",
       url: path`/v1/schedules/${existing ?? name}`,
       body: /** @satisfies {SetSchedule} */ ({
-        volumes: parseVolumes(volumes),
+        ...parseSelection(selection),
         everySeconds: parseSeconds(every),
         atSeconds: parseSeconds(at),
         keep: parseCount(keep),
@@ -42,6 +43,7 @@ export async function editSchedule(existing) {
       }),
     }),
     confirmation: ({ name }) => `Saved schedule ${existing ?? name}.`,
+    warning: emptySelectionWarning,
   });
 }
 

@@ -28,6 +28,11 @@ export function parseSelection({ volumes, labels, project }) {
   return { volumes: parseList(volumes), labels: parseList(labels), project };
 }
 
+/** @param {{ volumes: string[], selectedVolumes?: string[] | null }} selection */
+export function volumesOf({ volumes, selectedVolumes }) {
+  return [...volumes, ...(selectedVolumes ?? [])];
+}
+
 /** @param {Answer} saved */
 export function emptySelectionWarning({ volumes, selectedVolumes }) {
   return [volumes ?? [], selectedVolumes ?? []].flat().length === 0

@@ -31,7 +31,10 @@ const KINDS = {
   pools: { noun: "pool", fields: ["id", "compression", "qos", "latencyTargetMicros"] },
   hosts: { noun: "host", fields: ["chap", "dhchap", "tls", "nqns"] },
   "host-groups": { noun: "host group", fields: ["hosts"] },
-  schedules: { noun: "schedule", fields: ["volumes", "everySeconds", "atSeconds", "keep", "lockSeconds"] },
+  schedules: {
+    noun: "schedule",
+    fields: ["volumes", "labels", "project", "everySeconds", "atSeconds", "keep", "lockSeconds"],
+  },
   "backup-policies": {
     noun: "policy",
     fields: [

@@ -6,6 +6,7 @@
 import { deletePolicy, editPolicy, runPolicy, verifyPolicy } from "../actions/policies.js";
 import { addRepository, checkRepository, deleteRepository, pruneRepository } from "../actions/repositories.js";
 import { stallOf } from "../components/stalls.js";
+import { volumesOf } from "../actions/selection.js";
 import { Table } from "../components/table.js";
 import {
   action,
@@ -122,11 +123,6 @@ export function backupsPage({ poller }) {
 function restoreState({ volume }) {
   const stall = stallOf(volume);
   return stall ? [stateBadge("STALLED"), remark(stall.message)] : badge("Filling", "info");
-}
-
-/** @param {BackupPolicy} policy */
-function volumesOf({ volumes, selectedVolumes }) {
-  return [...volumes, ...(selectedVolumes ?? [])];
 }
 
 /** @param {BackupPolicy} policy */

@@ -3,11 +3,12 @@
 /** @import { Device, Node, Disk as PhysicalDisk } from "contract" */
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
+import { beginMaintenance, endMaintenance, extendMaintenance } from "../actions/maintenance.js";
 import { cordonNode, drainDisk, drainNode, uncordonDisk, uncordonNode } from "../actions/nodes.js";
 import { assignedReplicas } from "../components/catch-up.js";
 import { Table } from "../components/table.js";
 import { action, badge, bar, card, loaded, pageHeading, remark } from "../components/widgets.js";
-import { bytes, number, sentence, words } from "../core/format.js";
+import { bytes, number, sentence, time, words } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
 
 /** @typedef {{ node: Node, device: Device }} Disk */
@@ -70,9 +71,10 @@ export function nodesPage({ poller }) {
 }
 
 /** @param {Node} node */
-function nodeState({ up, inTouch, adminState, obstacle }) {
+function nodeState({ up, inTouch, adminState, obstacle, maintenanceUntil }) {
   const liveness = !up ? badge("Down", "critical") : inTouch ? badge("Up", "good") : badge("No quorum", "critical");
   return html`${liveness} ${adminState === "ACTIVE" ? nothing : badge(words(adminState), "info")}
+  ${maintenanceUntil ? html`${badge("Maintenance", "info")}<small>until ${time(maintenanceUntil)}</small>` : nothing}
   ${remark(obstacle)}`;
 }
 
@@ -143,9 +145,15 @@ function usage({ device: { usedBytes, capacityBytes, nearlyFull } }) {
 }
 
 /** @param {Node} node */
-function nodeButtons({ id, adminState }) {
+function nodeButtons({ id, adminState, maintenanceUntil }) {
   const options = { subject: `node ${id}`, needsAdmin: true };
   return [
+    maintenanceUntil
+      ? [
+          action("End maintenance", () => endMaintenance(id), options),
+          action("Extend", () => extendMaintenance(id), options),
+        ]
+      : action("Begin maintenance", () => beginMaintenance(id), options),
     adminState === "ACTIVE"
       ? action("Cordon", () => cordonNode(id), options)
       : action("Uncordon", () => uncordonNode(id), options),

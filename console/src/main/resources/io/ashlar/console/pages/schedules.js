@@ -4,6 +4,7 @@
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
 import { deleteSchedule, editSchedule } from "../actions/schedules.js";
+import { volumesOf } from "../actions/selection.js";
 import { Table } from "../components/table.js";
 import { action, chips, pageHeading, volumeAnchor } from "../components/widgets.js";
 import { duration, number, time } from "../core/format.js";
@@ -14,10 +15,10 @@ const table = new Table({
   noun: "schedules",
   empty: "No schedules. A schedule takes snapshots of its volumes at one instant, and deletes its oldest.",
   key: ({ name }) => name,
-  searchText: ({ name, volumes }) => [name, ...volumes].join(" "),
+  searchText: (schedule) => [schedule.name, ...volumesOf(schedule)].join(" "),
   columns: [
     { title: "Schedule", cell: ({ name }) => html`<strong>${name}</strong>`, sortKey: ({ name }) => name },
-    { title: "Volumes", kind: "text", cell: ({ volumes }) => chips(volumes.map(volumeAnchor)) },
+    { title: "Volumes", kind: "text", cell: (schedule) => chips(volumesOf(schedule).map(volumeAnchor)) },
     { title: "Every", kind: "number", cell: ({ everySeconds }) => duration(everySeconds) },
     { title: "Keeps", kind: "number", cell: ({ keep }) => number(keep) },
     { title: "Next", kind: "time", cell: ({ next }) => time(next), sortKey: ({ next }) => next },

@@ -7,9 +7,12 @@ import io.ashlar.control.checks.conditions.Subjects;
 import io.ashlar.control.checks.survey.ClusterSurvey;
 import io.ashlar.metadata.locks.rules.LockingSchedules;
 import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** Checks snapshot limits, and schedules that are late, skip volumes or have none. */
 record SnapshotChecks(ClusterSurvey survey, Raised raised) {
@@ -65,7 +68,9 @@ record SnapshotChecks(ClusterSurvey survey, Raised raised) {
 
     private void checkMembers(ControlState state, SnapshotSchedule schedule) {
         String set = "'ashlar snapshot schedule set " + schedule.name();
-        if (schedule.members(state).isEmpty()) {
+        if (schedule.selection().hasCriteria()) {
+            checkSelection(state, schedule);
+        } else if (schedule.members(state).isEmpty()) {
             raised.add(
                     HealthCode.SCHEDULE_EMPTY,
                     "schedule/" + schedule.name(),
@@ -76,9 +81,7 @@ record SnapshotChecks(ClusterSurvey survey, Raised raised) {
         }
         for (String name : schedule.vacatedNames(state)) {
             state.volumeNamed(name)
-                    .filter(volume ->
-                            state.schedules().values().stream()
-                                    .noneMatch(each -> each.volumes().contains(volume.id())))
+                    .filter(volume -> !isScheduled(state, volume))
                     .ifPresent(_ ->
                             raised.add(
                                     HealthCode.SCHEDULE_SKIPS_VOLUME,
@@ -88,6 +91,41 @@ record SnapshotChecks(ClusterSurvey survey, Raised raised) {
                                     "add it with %s --add %s', or leave it out with --remove"
                                             .formatted(set, name)));
         }
+    }
+
+    private void checkSelection(ControlState state, SnapshotSchedule schedule) {
+        if (schedule.members(state).isEmpty()) {
+            raised.add(
+                    HealthCode.SCHEDULE_EMPTY,
+                    "schedule/" + schedule.name(),
+                    "schedule %s has no volume, because none matches its labels and project"
+                            .formatted(schedule.name()),
+                    "label the volumes, change the schedule's --label and --project, or delete it");
+        }
+        if (state.projects().all().isEmpty() || !Projects.projectOf(schedule.name()).isEmpty()) {
+            return;
+        }
+        SortedSet<String> skipped = new TreeSet<>();
+        for (VolumeRecord volume : state.volumes().values()) {
+            String project = Projects.projectOf(volume.name());
+            if (!project.isEmpty()
+                    && schedule.withName(project + ":any").selects(volume)
+                    && !isScheduled(state, volume)
+                    && skipped.add(project)) {
+                raised.add(
+                        HealthCode.SCHEDULE_SKIPS_VOLUME,
+                        Subjects.volume(volume.name()),
+                        "schedule %s skips volume %s and any other of project %s that has its labels"
+                                .formatted(schedule.name(), volume.name(), project),
+                        "give the project a schedule of its own, named %s:%s"
+                                .formatted(project, schedule.name()));
+            }
+        }
+    }
+
+    private static boolean isScheduled(ControlState state, VolumeRecord volume) {
+        return state.schedules().values().stream()
+                .anyMatch(each -> each.volumes().contains(volume.id()));
     }
 
     private void checkImports(ControlState state, SnapshotSchedule schedule) {

@@ -88,6 +88,9 @@ final class Reductions {
         if (is == null) {
             return;
         }
+        if (!is.selection().includes(was.selection())) {
+            found.add("change the labels or project by which " + name + " selects new volumes");
+        }
         rarer("run " + name, was.everySeconds(), is.everySeconds());
         shorter(
                 "keep the snapshots of " + name,

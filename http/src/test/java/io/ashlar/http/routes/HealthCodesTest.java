@@ -250,6 +250,12 @@ class HealthCodesTest extends ApiFixture {
                 change("DELETE", "/v1/pools/default", "");
                 yield stop(2, "pool/both");
             }
+            case NODE_IN_MAINTENANCE -> {
+                String maintenance = "/v1/nodes/2/maintenance";
+                change("POST", maintenance, "{'allowPause': true}");
+                yield new Problem(
+                        "node/2", () -> change("DELETE", maintenance + "?force=true", ""));
+            }
             case IN_SYNC_MIN_LOW -> {
                 String settings = "/v1/pools/default/settings";
                 change("PUT", settings + "?reduceProtection=true", "{'inSyncMin': 1}");

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.backups;
 
 import io.ashlar.metadata.hosts.MappingBook;
+import io.ashlar.metadata.model.LabelSelector;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.projects.Projects;
@@ -8,7 +9,6 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -63,35 +63,18 @@ public record BackupSelection(
                 && !volume.isTrashed()
                 && volume.name().indexOf(MappingBook.VIEW_SEPARATOR) < 0
                 && (project.isEmpty() || Projects.projectOf(volume.name()).equals(project))
-                && labels.stream()
-                        .allMatch(label -> has(volume.traits().labels(), label.split("=", 2)));
+                && selector().matches(volume.traits().labels());
     }
 
-    /** The keys of its labels that a volume with these labels does not match. */
-    public List<String> unmatchedKeys(Map<String, String> ofVolume) {
-        return labels.stream()
-                .map(label -> label.split("=", 2))
-                .filter(label -> !has(ofVolume, label))
-                .map(label -> label[0])
-                .toList();
-    }
-
-    private static boolean has(Map<String, String> ofVolume, String[] label) {
-        String value = ofVolume.get(label[0]);
-        return value != null && (label.length == 1 || value.equals(label[1]));
+    public LabelSelector selector() {
+        return new LabelSelector(labels);
     }
 
     /** Why it is invalid; null if it is valid. */
     @Nullable String problem() {
-        if (labels.size() > Limits.LABELS_PER_VOLUME_MAX) {
-            return labels.size() + " labels; select by up to " + Limits.LABELS_PER_VOLUME_MAX;
-        }
-        for (String label : labels) {
-            String[] parts = label.split("=", 2);
-            if (!Names.isName(parts[0])
-                    || (parts.length > 1 && !Names.isWord(parts[1], Limits.NAME_MAX))) {
-                return Names.quoted(label) + " is not a label; write KEY or KEY=VALUE";
-            }
+        String problem = selector().problem();
+        if (problem != null) {
+            return problem;
         }
         if (!project.isEmpty() && !Names.isName(project)) {
             return "project " + Names.quoted(project) + ": " + Names.NAME_RULE;

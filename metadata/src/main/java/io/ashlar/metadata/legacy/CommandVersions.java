@@ -16,6 +16,7 @@ import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.projects.ProjectAmounts;
 import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.snapshots.ScheduleSelection;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.volumes.VolumeCommand;
 
@@ -124,7 +125,10 @@ public final class CommandVersions {
             case MirrorCommand.ChangeMirror c -> of(c.change());
             case ProjectCommand.CreateProject c -> of(c.quotas());
             case ProjectCommand.SetQuotas c -> of(c.quotas());
-            case SnapshotCommand.SetSchedule c -> c.schedule().lockSeconds() == 0 ? 1 : 3;
+            case SnapshotCommand.SetSchedule c ->
+                    !c.schedule().selection().equals(ScheduleSelection.NONE)
+                            ? 6
+                            : c.schedule().lockSeconds() == 0 ? 1 : 3;
             case VolumeCommand.CreateVolume c -> c.labels().isEmpty() ? 1 : 2;
             default -> ofKind(command);
         };

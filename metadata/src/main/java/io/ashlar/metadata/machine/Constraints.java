@@ -61,6 +61,7 @@ final class Constraints {
         ControlState before = step.state();
         ControlState after = SnapshotViews.tidied(new StateChange(before, changed));
         after = ProjectRules.tidied(before, after);
+        after = ScheduleMembership.reselected(new StateChange(before, after));
         var change = new StateChange(before, after);
         after = FreedLuns.recorded(change, MappingRules.tidied(change));
         after = BackupMembership.tidied(before, after);

@@ -178,7 +178,8 @@ public sealed interface SnapshotCommand extends Command {
             long atSeconds,
             int keep,
             long doneMillis,
-            long lockSeconds)
+            long lockSeconds,
+            ScheduleSelection selection)
             implements SnapshotCommand, Version6 {
 
         /**
@@ -193,13 +194,15 @@ public sealed interface SnapshotCommand extends Command {
                     schedule.atSeconds(),
                     schedule.keep(),
                     schedule.doneMillis(),
-                    schedule.lockSeconds());
+                    schedule.lockSeconds(),
+                    schedule.selection());
         }
 
         /** With only the volumes to add. */
         public SnapshotSchedule schedule() {
             return new SnapshotSchedule(
-                    name, added, everySeconds, atSeconds, keep, doneMillis, lockSeconds);
+                            name, added, everySeconds, atSeconds, keep, doneMillis, lockSeconds)
+                    .withSelection(selection);
         }
     }
 

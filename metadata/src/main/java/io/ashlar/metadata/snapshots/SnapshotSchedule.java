@@ -1,6 +1,7 @@
 package io.ashlar.metadata.snapshots;
 
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.hosts.MappingBook;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.projects.Projects;
@@ -11,9 +12,11 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -23,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A schedule that snapshots its volumes atomically and deletes the oldest snapshots.
  *
  * @param name the prefix of its snapshots' names; a renamed snapshot is kept
- * @param volumes may be empty if all were deleted
+ * @param volumes those that it names or selects; may be empty
  * @param everySeconds the period: whole minutes, up to a year
  * @param atSeconds the offset into each period, counted from midnight UTC, Thursday, 1 January 1970
  * @param keep how many of its snapshots each volume keeps
@@ -40,7 +43,8 @@ public record SnapshotSchedule(
         int keep,
         long doneMillis,
         long lockSeconds,
-        SortedSet<String> formerNames)
+        SortedSet<String> formerNames,
+        ScheduleSelection selection)
         implements SnapshotScheduleBuilder.With {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("-yyyyMMdd-HHmm", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -69,7 +73,8 @@ public record SnapshotSchedule(
                 keep,
                 doneMillis,
                 lockSeconds,
-                Collections.emptySortedSet());
+                Collections.emptySortedSet(),
+                ScheduleSelection.NONE);
     }
 
     /** Without locks. */
@@ -147,7 +152,7 @@ public record SnapshotSchedule(
                     + Limits.SNAPSHOTS_PER_VOLUME_MAX
                     + "; choose a shorter lock, or a longer period";
         }
-        return null;
+        return selection.selector().problem();
     }
 
     /** Its volumes, except those in the trash. */
@@ -168,9 +173,65 @@ public record SnapshotSchedule(
         return names;
     }
 
+    /**
+     * Whether its criteria match a volume; never one in the trash, or the internal clone of a
+     * mapped snapshot.
+     */
+    public boolean selects(VolumeRecord volume) {
+        return selection.hasCriteria()
+                && !volume.isTrashed()
+                && volume.name().indexOf(MappingBook.VIEW_SEPARATOR) < 0
+                && Projects.projectOf(volume.name()).equals(Projects.projectOf(name))
+                && selection.selector().matches(volume.traits().labels());
+    }
+
+    public boolean names(VolumeId volume) {
+        return volumes.contains(volume) && !selection.selected().contains(volume);
+    }
+
+    /**
+     * Adds or drops these volumes by its criteria, unless it names them. One in the trash stays as
+     * it is.
+     */
+    public SnapshotSchedule reselecting(Collection<VolumeRecord> candidates) {
+        List<VolumeId> toggled =
+                candidates.stream()
+                        .filter(volume ->
+                                !volume.isTrashed()
+                                        && !names(volume.id())
+                                        && selects(volume) != volumes.contains(volume.id()))
+                        .map(VolumeRecord::id)
+                        .toList();
+        if (toggled.isEmpty()) {
+            return this;
+        }
+        SortedSet<VolumeId> all = new TreeSet<>(volumes);
+        SortedSet<VolumeId> selected = new TreeSet<>(selection.selected());
+        for (VolumeId id : toggled) {
+            if (all.remove(id)) {
+                selected.remove(id);
+            } else {
+                all.add(id);
+                selected.add(id);
+            }
+        }
+        return withVolumes(Collections.unmodifiableSortedSet(all))
+                .withSelection(selection.withSelected(selected));
+    }
+
+    /**
+     * Marks those of its volumes as selected that the former schedule had selected, except these
+     * named ones.
+     */
+    public SnapshotSchedule selectedAsIn(SnapshotSchedule former, Set<VolumeId> named) {
+        SortedSet<VolumeId> selected = new TreeSet<>(former.selection.selected());
+        selected.removeIf(id -> named.contains(id) || !volumes.contains(id));
+        return withSelection(selection.withSelected(selected));
+    }
+
     public SnapshotSchedule without(VolumeId volume) {
         TreeSet<VolumeId> left = new TreeSet<>(volumes);
         left.remove(volume);
-        return withVolumes(Collections.unmodifiableSortedSet(left));
+        return withVolumes(Collections.unmodifiableSortedSet(left)).selectedAsIn(this, Set.of());
     }
 }

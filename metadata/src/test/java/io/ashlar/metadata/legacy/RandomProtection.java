@@ -73,8 +73,7 @@ final class RandomProtection {
                                     0,
                                     1 + random.nextInt(3),
                                     0,
-                                    3600 * random.nextInt(2),
-                                    new TreeSet<>()));
+                                    3600 * random.nextInt(2)));
             case 1 -> {
                 var policy = BackupSamples.policy(volume.id());
                 var was = policy.settings();

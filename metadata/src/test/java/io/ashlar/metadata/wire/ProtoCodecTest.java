@@ -264,7 +264,7 @@ class ProtoCodecTest {
     private static final List<Command> AMENDMENT_SAMPLES =
             List.of(
                     SnapshotCommand.AmendSchedule.of(
-                            SnapshotHistory.LOCKING, new TreeSet<>(List.of("a", "b"))),
+                            SnapshotHistory.SELECTING, new TreeSet<>(List.of("a", "b"))),
                     new BackupCommand.AmendBackupPolicy(
                             "nightly",
                             new TreeSet<>(List.of(new VolumeId(1))),

@@ -78,6 +78,7 @@ import io.ashlar.metadata.projects.ProjectAmounts;
 import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.projects.SettingOwners;
 import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.snapshots.ScheduleSelection;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
@@ -112,6 +113,11 @@ final class SnapshotHistory {
     static final SnapshotSchedule LOCKING =
             new SnapshotSchedule(
                     "locking", new TreeSet<>(Set.of(new VolumeId(1))), 3600, 60, 2, 1000, 7200);
+    static final SnapshotSchedule SELECTING =
+            LOCKING.withName("selecting")
+                    .withSelection(
+                            new ScheduleSelection(
+                                    new TreeSet<>(Set.of("tier=gold")), true, LOCKING.volumes()));
     static final NotificationChannel CHANNEL =
             new NotificationChannel(
                     "ops",
@@ -569,6 +575,9 @@ final class SnapshotHistory {
                 state.withMappingBook(
                         state.mappingBook()
                                 .withViewer(new ViewerId("iqn.a", "800000000001"), viewer));
+        state =
+                state.withSchedules(
+                        SortedMaps.with(state.schedules(), SELECTING.name(), SELECTING));
         state = state.withNode(inMaintenance(state.nodes().firstEntry().getValue()));
         return new Snapshot(state, snapshot.sessions());
     }

@@ -218,7 +218,15 @@ public final class LockRun extends TwoSiteRun {
                         api.storage.schedules.set(
                                 name,
                                 new Schemas.SetSchedule(
-                                        volumes, 60L, null, keep, LOCK_MINUTES * 60L, null, null)));
+                                        volumes,
+                                        60L,
+                                        null,
+                                        keep,
+                                        LOCK_MINUTES * 60L,
+                                        null,
+                                        null,
+                                        null,
+                                        null)));
     }
 
     private void setDelay(Site site, long seconds) {

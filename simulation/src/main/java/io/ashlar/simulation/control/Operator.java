@@ -123,6 +123,8 @@ final class Operator {
                                         KEPT,
                                         null,
                                         null,
+                                        null,
+                                        null,
                                         null)));
         home.ensure(
                 scheduler,

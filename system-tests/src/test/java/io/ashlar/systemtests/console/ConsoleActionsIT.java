@@ -185,6 +185,15 @@ final class ConsoleActionsIT extends ConsoleFixture {
         browser.confirmReduction("stop the snapshots of db by schedule nightly");
         assertThat(cluster.get("schedules")).isEmpty();
         browser.awaitText("main", "No schedules");
+
+        browser.openForm("Create schedule");
+        browser.complete("Name", "gold", "And those with labels", "tier=platinum");
+        assertThat(cluster.get("schedules").at("/0/labels/0").asString())
+                .isEqualTo("tier=platinum");
+        browser.awaitText("body", "protects nothing yet");
+        browser.openForm("Delete gold");
+        browser.complete();
+        assertThat(cluster.get("schedules")).isEmpty();
     }
 
     @Test

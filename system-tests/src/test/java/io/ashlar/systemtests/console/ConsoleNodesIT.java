@@ -2,6 +2,7 @@ package io.ashlar.systemtests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +54,45 @@ final class ConsoleNodesIT extends ConsoleFixture {
                         assertThat(text.toString())
                                 .containsPattern("Node 3: \\d+ of " + total + " replicas in sync")
                                 .doesNotContain("is new"));
+    }
+
+    @Test
+    void aMaintenanceIsBegunExtendedAndEnded() throws Exception {
+        browser.await(
+                "node 2 is ok to stop",
+                () -> cluster.get("ok-to-stop?nodes=2").path("ok").asBoolean());
+        showAnew("nodes", "Node 2");
+        browser.openForm("Begin maintenance node 2");
+        browser.screenshots("maintenance-form");
+        browser.complete("Expires in", "10 min");
+        browser.awaitText("main", "Maintenance until");
+        browser.screenshots("maintenance");
+        Instant first = Instant.parse(cluster.get("nodes/2").path("maintenanceUntil").asString());
+
+        browser.openForm("Begin maintenance node 3");
+        browser.click("Begin");
+        browser.awaitText("dialog", "must not be stopped now");
+        browser.submit("Cancel");
+
+        browser.openForm("Extend node 2");
+        browser.complete("Expires in", "3 h");
+        assertThat(Instant.parse(cluster.get("nodes/2").path("maintenanceUntil").asString()))
+                .isAfter(first.plusSeconds(3600));
+
+        browser.openForm("End maintenance node 2");
+        browser.complete();
+        assertThat(cluster.get("nodes/2").hasNonNull("maintenanceUntil")).isFalse();
+
+        browser.await(
+                "node 2 is ok to stop",
+                () -> cluster.get("ok-to-stop?nodes=2").path("ok").asBoolean());
+        browser.openForm("Begin maintenance node 2");
+        browser.toggle("Accept that hosts pause");
+        browser.complete();
+        browser.openForm("End maintenance node 2");
+        browser.toggle("Force");
+        browser.complete();
+        assertThat(cluster.get("nodes/2").hasNonNull("maintenanceUntil")).isFalse();
     }
 
     /** Collects each state of the card, since a catch-up may be over before the test looks. */

@@ -118,6 +118,8 @@ final class SettingChanges {
                 .time("offset", SnapshotSchedule::atSeconds)
                 .value("keep", SnapshotSchedule::keep)
                 .time("lock", SnapshotSchedule::lockSeconds)
+                .value("selection by project", schedule -> schedule.selection().isByProject())
+                .set("labels", schedule -> schedule.selection().labels())
                 .set("volumes", schedule -> names(schedule.volumes()));
     }
 

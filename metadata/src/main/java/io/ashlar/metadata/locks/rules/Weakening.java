@@ -122,6 +122,7 @@ public final class Weakening {
                 || now.lockSeconds() < former.lockSeconds()
                 || now.keep() * now.everySeconds() < former.keep() * former.everySeconds()
                 || now.atSeconds() != former.atSeconds() // each change could skip a run
+                || !now.selection().includes(former.selection())
                 || dropsVolume(former.volumes(), now.volumes(), after);
     }
 

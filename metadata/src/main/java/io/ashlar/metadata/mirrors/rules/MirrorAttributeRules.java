@@ -4,6 +4,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.backups.BackupSelection;
 import io.ashlar.metadata.mirrors.MirrorAttributes;
 import io.ashlar.metadata.mirrors.MirrorExtras;
+import io.ashlar.metadata.model.LabelSelector;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.model.Outcome.Reason;
@@ -19,6 +20,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,19 +108,26 @@ final class MirrorAttributeRules {
     }
 
     /**
-     * Puts back the labels without which the copy would leave a backup policy. That needs a
-     * confirmation on this cluster, which the peer cannot give.
+     * Puts back the labels without which the copy would leave a backup policy or a schedule. That
+     * needs a confirmation on this cluster, which the peer cannot give.
      */
     private static void keepSelectingLabels(
             ControlState state, VolumeRecord volume, TreeMap<String, String> labels) {
-        List<BackupSelection> selections =
-                state.backups().policies().values().stream()
-                        .filter(policy -> !policy.volumes().contains(volume.id()))
-                        .map(policy -> policy.settings().selection())
-                        .filter(selection -> selection.selects(volume))
+        List<LabelSelector> selections =
+                Stream.concat(
+                                state.backups().policies().values().stream()
+                                        .filter(policy -> !policy.volumes().contains(volume.id()))
+                                        .map(policy -> policy.settings().selection())
+                                        .filter(selection -> selection.selects(volume))
+                                        .map(BackupSelection::selector),
+                                state.schedules().values().stream()
+                                        .filter(schedule ->
+                                                !schedule.names(volume.id())
+                                                        && schedule.selects(volume))
+                                        .map(schedule -> schedule.selection().selector()))
                         .toList();
         SortedSet<String> needed = new TreeSet<>();
-        for (BackupSelection selection : selections) {
+        for (LabelSelector selection : selections) {
             for (String key : selection.unmatchedKeys(labels)) {
                 labels.put(key, Objects.requireNonNull(volume.traits().labels().get(key)));
             }

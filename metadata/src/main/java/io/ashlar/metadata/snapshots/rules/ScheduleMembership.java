@@ -16,10 +16,26 @@ import java.util.TreeSet;
 
 /**
  * A schedule remembers the names of its volumes that are deleted or renamed, and adds a volume that
- * is restored from a backup under such a name.
+ * is restored from a backup under such a name. It also gains and loses volumes by its labels and
+ * project.
  */
 public final class ScheduleMembership {
     private ScheduleMembership() {}
+
+    /** Applies the schedules' criteria to the changed volumes. */
+    public static ControlState reselected(StateChange change) {
+        ControlState after = change.after();
+        SortedMap<String, SnapshotSchedule> all = after.schedules();
+        for (SnapshotSchedule schedule : after.schedules().values()) {
+            if (schedule.selection().hasCriteria() || !schedule.selection().selected().isEmpty()) {
+                SnapshotSchedule next = schedule.reselecting(change.presentVolumes());
+                if (!next.equals(schedule)) {
+                    all = SortedMaps.with(all, next.name(), next);
+                }
+            }
+        }
+        return all.equals(after.schedules()) ? after : after.withSchedules(all);
+    }
 
     /** Starts from the names before the change, so a nested command's result does not matter. */
     public static ControlState tidied(StateChange change, ControlState after) {

@@ -12,6 +12,7 @@ import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
 import java.util.Collections;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -37,8 +38,14 @@ final class ScheduleRules {
             throw Rejection.invalid(
                     "schedule " + Names.quoted(schedule.name()) + ": " + Names.NAME_RULE);
         }
-        if (schedule.volumes().isEmpty()) {
-            throw Rejection.invalid("schedule " + schedule.name() + " has no volume; name one");
+        if (!schedule.selection().selected().isEmpty()) {
+            throw Rejection.invalid("a command cannot set the selected volumes; leave them out");
+        }
+        if (schedule.volumes().isEmpty() && !schedule.selection().hasCriteria()) {
+            throw Rejection.invalid(
+                    "schedule "
+                            + schedule.name()
+                            + " has no volume; name one, or select by label or project");
         }
         schedule.volumes().forEach(step::liveVolume);
         SnapshotSchedule former = state.schedules().get(schedule.name());
@@ -47,13 +54,16 @@ final class ScheduleRules {
                     "there are " + Limits.SCHEDULES_MAX + " schedules already; delete some");
         }
         TreeMap<String, SnapshotSchedule> all = new TreeMap<>(state.schedules());
-        all.put(
-                schedule.name(),
+        SnapshotSchedule next =
                 former == null
                         ? schedule
                         : schedule.withVolumes(withTrashed(state, schedule, former))
+                                .selectedAsIn(former, schedule.volumes())
                                 .withDoneMillis(
-                                        Math.max(schedule.doneMillis(), former.doneMillis())));
+                                        Math.max(schedule.doneMillis(), former.doneMillis()));
+        all.put(
+                schedule.name(),
+                next.selection().hasCriteria() ? next.reselecting(state.volumes().values()) : next);
         return step.applied(state.withSchedules(Collections.unmodifiableSortedMap(all)));
     }
 
@@ -81,7 +91,7 @@ final class ScheduleRules {
         command.added().forEach(id -> named.add(step.liveVolume(id).name()));
         SortedSet<VolumeId> live = new TreeSet<>(command.added());
         former.members(state).stream()
-                .filter(volume -> !named.contains(volume.name()))
+                .filter(volume -> former.names(volume.id()) && !named.contains(volume.name()))
                 .forEach(volume -> live.add(volume.id()));
         ControlState after =
                 set(step, new SnapshotCommand.SetSchedule(command.schedule().withVolumes(live)))
@@ -90,11 +100,13 @@ final class ScheduleRules {
         // The schedule goes on reporting the lost volumes that the command does not name.
         SnapshotSchedule made = Objects.requireNonNull(after.schedules().get(command.name()));
         SortedSet<VolumeId> volumes = new TreeSet<>(made.volumes());
-        volumes.removeIf(id -> !live.contains(id) && named.contains(state.volume(id).name()));
+        volumes.removeIf(
+                id -> state.volume(id).isTrashed() && named.contains(state.volume(id).name()));
         SortedSet<String> formerNames = new TreeSet<>(former.formerNames());
         formerNames.removeAll(named);
         SnapshotSchedule amended =
                 made.withVolumes(Collections.unmodifiableSortedSet(volumes))
+                        .selectedAsIn(made, Set.of())
                         .withFormerNames(formerNames);
         return step.applied(
                 after.withSchedules(SortedMaps.with(after.schedules(), amended.name(), amended)));
