@@ -199,6 +199,9 @@ public record PgRules(Set<Rule> off) {
         REMNANTS_CONFORM,
         /** Background work leaves each device's headroom to hosts. */
         HEADROOM,
+
+        /** A catch-up that copies more than its log covers leaves the headroom too. */
+        CATCH_UP_HEADROOM,
         /** The target of a move is marked as incomplete until it has every block. */
         MOVE_MARKED,
         /**

@@ -78,7 +78,12 @@ final class StripeMutants {
                             PgRules.Rule.HEADROOM,
                             "background work fills a disk until hosts' writes are refused",
                             Scenario.SMALL_DISKS,
-                            60));
+                            60),
+                    Mutant.of(
+                            PgRules.Rule.CATCH_UP_HEADROOM,
+                            "a rebuild fills a disk until hosts' writes are refused",
+                            Scenario.SMALL_DISKS,
+                            200));
 
     private StripeMutants() {}
 }

@@ -18,12 +18,15 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.coding.Fragment;
 import io.ashlar.replication.group.replica.LearnState;
+import io.ashlar.replication.wire.CatchUpMessage.ResumableStart;
 import io.ashlar.replication.wire.FragmentMessage;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimWorld;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +65,9 @@ public final class SpaceInvariant {
     /** The chunks that a disk has had, and the fragments that take the space of other blocks. */
     private final Set<Stored> replaced = new HashSet<>();
 
+    /** The log of each replica's last catch-up, unless that compares or rebuilds it. */
+    private final Map<Replica, List<LogEntry>> logged = new HashMap<>();
+
     public SpaceInvariant(Cluster cluster) {
         this.cluster = cluster;
     }
@@ -70,6 +76,10 @@ public final class SpaceInvariant {
         if (message instanceof FragmentMessage.Store(_, boolean isReplacement, var put)
                 && isReplacement) {
             replaced.add(new Stored(put.device(), put.fragment()));
+        } else if (message instanceof ResumableStart start) {
+            var replica = new Replica(start.start().device(), start.pg());
+            logged.put(
+                    replica, start.progress().unknownFrom().isPresent() ? List.of() : start.log());
         }
     }
 
@@ -86,6 +96,7 @@ public final class SpaceInvariant {
                     building.add(replica);
                 }
             } else if (op instanceof StoreOp.DropGroup) {
+                logged.remove(replica);
                 disk.chunks(op.pg())
                         .forEach(chunk -> replaced.remove(new Stored(disk.id(), chunk)));
             } else if (op instanceof StoreOp.Copy copy) {
@@ -106,7 +117,11 @@ public final class SpaceInvariant {
         if (Fragment.isHome(copy.pg())) {
             throw violation("a fragment", copy.range(), disk);
         }
-        if (building.contains(new Replica(disk.id(), copy.pg())) && takesWrites(disk, copy.pg())) {
+        var replica = new Replica(disk.id(), copy.pg());
+        boolean isFromLog =
+                logged.getOrDefault(replica, List.of()).stream()
+                        .anyMatch(entry -> entry.range().overlaps(copy.range()));
+        if (building.contains(replica) && !isFromLog && takesWrites(disk, copy.pg())) {
             throw violation("a rebuild or move", copy.range(), disk);
         }
     }

@@ -2,6 +2,7 @@ package io.ashlar.replication.group.secondary;
 
 import io.ashlar.common.ChunkId;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.replication.PgRules;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.wire.GroupMessage.Copy;
 import java.util.List;
@@ -44,7 +45,7 @@ final class CatchUpSpace {
      */
     void onStart(boolean isLarge) {
         stored.clear();
-        needsHeadroom = isLarge;
+        needsHeadroom = isLarge && group.environment().rules().has(PgRules.Rule.CATCH_UP_HEADROOM);
         hasSkipped = false;
         hasFailed = false;
     }
