@@ -893,7 +893,7 @@ paths:
         has ever registered.
       x-ashlar-role: viewer
       x-ashlar-projects: true
-      x-ashlar-verbs: [volume show, volume export, volume import, volume delete, bench]
+      x-ashlar-verbs: [volume show, volume export, volume import, volume delete, bench, volume clone]
       responses:
         '200': {description: The volume, content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
         default: {$ref: '#/components/responses/Failure'}
@@ -2099,7 +2099,7 @@ paths:
       summary: One host and its mappings.
       x-ashlar-role: viewer
       x-ashlar-projects: true
-      x-ashlar-verbs: [host show]
+      x-ashlar-verbs: [host show, volume clone]
       responses:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
         default: {$ref: '#/components/responses/Failure'}
@@ -2432,7 +2432,7 @@ paths:
       x-ashlar-audit: mapped volume {volume} to host {host}
       x-ashlar-role: operator
       x-ashlar-projects: true
-      x-ashlar-verbs: [volume map, bench]
+      x-ashlar-verbs: [volume map, bench, volume clone]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MapVolume'}}}}
       responses:
         '200': {description: The mapping, content: {application/json: {schema: {$ref: '#/components/schemas/Mapping'}}}}
@@ -2492,7 +2492,7 @@ paths:
       summary: One host group.
       x-ashlar-role: viewer
       x-ashlar-projects: true
-      x-ashlar-verbs: [host-group show]
+      x-ashlar-verbs: [host-group show, volume clone]
       responses:
         '200': {description: The group, content: {application/json: {schema: {$ref: '#/components/schemas/HostGroup'}}}}
         default: {$ref: '#/components/responses/Failure'}
@@ -2551,7 +2551,7 @@ paths:
       x-ashlar-audit: mapped volume {volume} to host group {group}
       x-ashlar-role: operator
       x-ashlar-projects: true
-      x-ashlar-verbs: [volume map]
+      x-ashlar-verbs: [volume map, volume clone]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MapVolume'}}}}
       responses:
         '200': {description: The mapping, content: {application/json: {schema: {$ref: '#/components/schemas/GroupMapping'}}}}

@@ -129,6 +129,8 @@ class ContractTest {
             answer = "{\"pools\": [], \"volumes\": [], \"snapshots\": []}";
         } else if (path.matches("/v1/nodes/\\d+")) {
             answer = "{\"devices\": []}";
+        } else if (path.endsWith("/maintenance")) {
+            answer = "{\"maintenanceUntil\": \"2026-12-01T00:00:00Z\", \"waitsFor\": []}";
         } else if (path.equals("/v1/paths")) {
             answer = "{\"paths\": [], \"silent\": []}";
         } else if (path.endsWith("/extents")) {

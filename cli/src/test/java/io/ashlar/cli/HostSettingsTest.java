@@ -19,7 +19,7 @@ class HostSettingsTest {
                 "../deploy/ansible/roles/ashlar_host/vars/main.yml",
                 "../cli/src/main/java/io/ashlar/cli/libvirt/Recipe.java",
                 "../cli/src/main/java/io/ashlar/cli/dev/DevCluster.java",
-                "../console/src/main/resources/io/ashlar/console/components/attach.js",
+                "../console/src/main/resources/io/ashlar/console/core/attach.js",
                 "../integrations/csi/src/main/java/io/ashlar/csi/initiator/NvmeFabric.java",
                 "../docs/hosts.md",
                 "../docs/nvme-rdma.md",

@@ -5,8 +5,8 @@
 /** @import { Page } from "../core/router.js" */
 import { deletePolicy, editPolicy, runPolicy, verifyPolicy } from "../actions/policies.js";
 import { addRepository, checkRepository, deleteRepository, pruneRepository } from "../actions/repositories.js";
-import { stallOf } from "../components/stalls.js";
 import { volumesOf } from "../actions/selection.js";
+import { stallOf } from "../components/stalls.js";
 import { Table } from "../components/table.js";
 import {
   action,

@@ -165,7 +165,7 @@ public class ApiFixture {
     public final Map<Integer, Schemas.LocalUsage> usage = new HashMap<>();
 
     /** What other nodes report about their paths. */
-    final Map<NodeId, Schemas.HostPaths> peerPaths = new HashMap<>();
+    public final Map<NodeId, Schemas.HostPaths> peerPaths = new HashMap<>();
 
     /** The volumes whose owners were asked to fence unmapped hosts, and to hold all I/O. */
     public final List<VolumeId> fenced = new CopyOnWriteArrayList<>();

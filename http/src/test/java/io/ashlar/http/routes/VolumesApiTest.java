@@ -215,10 +215,11 @@ class VolumesApiTest extends ApiFixture {
         assertThat(get("/v1/volumes/db", Schemas.Volume.class).bytes()).isEqualTo(1 << 30);
         assertThat(get("/v1/snapshots", Schemas.Snapshot[].class)).isEmpty();
         assertThat(query("PATCH", "/v1/volumes/db", "dryRun=true", small.formatted("")).status())
+                .isEqualTo(409);
+        isChanged = false;
+        assertThat(query("PATCH", "/v1/volumes/db", "dryRun=true", small.formatted("")).status())
                 .isEqualTo(200);
         assertThat(get("/v1/volumes/db", Schemas.Volume.class).bytes()).isEqualTo(1 << 30);
-
-        isChanged = false;
         assertThat(send("PATCH", "/v1/volumes/db", small.formatted("")).status()).isEqualTo(200);
         assertThat(get("/v1/volumes/db", Schemas.Volume.class).bytes()).isEqualTo(4 << 20);
         assertThat(get("/v1/snapshots", Schemas.Snapshot[].class)).isEmpty();

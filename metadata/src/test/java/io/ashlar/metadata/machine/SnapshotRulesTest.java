@@ -326,7 +326,7 @@ class SnapshotRulesTest {
                                 new SnapshotCommand.CloneVolume(
                                         "clone", one, 1, process(1, 10), -1)));
         assertThat(cluster.rejected(IN_USE, new SnapshotCommand.DeleteSnapshot(one, 1)))
-                .contains("volume flatten clone");
+                .contains("volume clone; delete it with --defer");
         cluster.applied(take("x", clone));
         JobKind flatten = new JobKind.Flatten(clone, layers(clone).since());
         long job = cluster.applied(new JobCommand.StartJob(flatten, Fixture.STAMP));

@@ -53,6 +53,7 @@ public final class DeviceQueue {
     private volatile long groupWriteNanos;
 
     /** The state of the reads or of the writes. Guarded by the lock. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // every update holds the lock
     private final class Kind {
         final String name;
         final int pendingMax;
@@ -99,7 +100,7 @@ public final class DeviceQueue {
                         bytesMax);
             }
             noteWaits(now);
-            waiting = waiting + 1;
+            waiting++;
             bytes += request.bytes();
             wakeFor(executor);
         }
@@ -149,7 +150,7 @@ public final class DeviceQueue {
         private void remove(List<? extends Request> gone, long now) {
             noteWaits(now);
             bytes -= bytesOf(gone);
-            waiting = waiting - gone.size();
+            waiting -= gone.size();
             taken += gone.size();
             submissions++;
         }

@@ -1,10 +1,11 @@
-package io.ashlar.http.routes;
+package io.ashlar.http.routes.layouts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.checks.conditions.HealthCode;
+import io.ashlar.http.routes.ApiFixture;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.testsupport.Fixtures;
 import java.time.Instant;

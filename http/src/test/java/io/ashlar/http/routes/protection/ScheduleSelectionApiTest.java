@@ -1,8 +1,9 @@
-package io.ashlar.http.routes;
+package io.ashlar.http.routes.protection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.control.checks.conditions.HealthCode;
+import io.ashlar.http.routes.ApiFixture;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.List;
 import org.junit.jupiter.api.Test;
