@@ -62,6 +62,9 @@ public final class FakeCluster implements AutoCloseable {
 
     public Runnable onImportBegun = () -> {};
 
+    /** Runs for each request of an import after the first. */
+    public Runnable onImportRequest = () -> {};
+
     /** What each import has written, by volume. */
     public final Map<String, byte[]> importedByVolume = new HashMap<>();
 
@@ -128,6 +131,9 @@ public final class FakeCluster implements AutoCloseable {
         } else if (snapshot.matches()) {
             snapshot(exchange, method, snapshot.group(1), snapshot.group(2), query);
         } else if (target.matches()) {
+            if (target.group(2) != null) {
+                onImportRequest.run();
+            }
             imports(exchange, target.group(2), query, body);
             if (target.group(2) == null) {
                 importedByVolume.put(target.group(1), imported);

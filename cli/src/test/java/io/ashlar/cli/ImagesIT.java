@@ -1,6 +1,7 @@
 package io.ashlar.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -369,5 +370,38 @@ class ImagesIT {
         assertThat(cluster.changes)
                 .noneMatch(change -> change.contains("/finish"))
                 .anyMatch(change -> change.startsWith("DELETE"));
+    }
+
+    /** The image is larger than the pieces in flight, so the command is still reading it. */
+    private int importWhile(String format, String change) throws Exception {
+        shell(
+                "head -c 24M /dev/urandom >big && qemu-img convert -f raw -O %s big big.%1$s && cp big.%1$s good"
+                        .formatted(format));
+        cluster.onImportRequest =
+                () -> {
+                    cluster.onImportRequest = () -> {};
+                    assertThatCode(() -> shell(change.formatted("big." + format)))
+                            .doesNotThrowAnyException();
+                };
+        return importFile("big." + format);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "qcow2, cat good >%s",
+        "raw, cat good >%s",
+        "qcow2, truncate -s 20M %s && mv good %1$s"
+    })
+    void aFileThatIsWrittenDuringItsImportIsRefused(String format, String change) throws Exception {
+        assertThat(importWhile(format, change)).isEqualTo(1);
+        assertThat(cluster.err.toString()).contains("modified while it was read");
+        assertThat(cluster.changes).noneMatch(each -> each.contains("/finish"));
+    }
+
+    @Test
+    void anImageMayBeRenamedDuringItsImport() throws Exception {
+        assertThat(importWhile("qcow2", "mv %s other")).as(cluster.err.toString()).isZero();
+        assertThat(Arrays.mismatch(cluster.imported, Files.readAllBytes(files.resolve("big"))))
+                .isEqualTo(-1);
     }
 }

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.apache.commons.io.FileUtils;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -208,6 +209,7 @@ final class ExtractCommand implements Runnable {
         } finally {
             progress.end();
             readers.shutdownNow();
+            FileUtils.deleteQuietly(part.toFile()); // an extraction is not resumed
         }
     }
 

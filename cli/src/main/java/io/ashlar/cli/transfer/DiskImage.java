@@ -157,7 +157,7 @@ record DiskImage(
                     "%s; copy it again; if there is no better copy, and zeros may replace what is missing, convert it first: %s; and import that"
                             .formatted(e.getMessage(), QemuImg.conversion(image, kind.program())));
         }
-        tell(kind.description() + ", which qemu-img unpacks");
+        tell(kind.description() + ", which QEMU decodes");
         return new RawSource(
                 name,
                 diskBytes,

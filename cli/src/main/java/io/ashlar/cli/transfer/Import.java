@@ -8,6 +8,7 @@ import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.StaleViewOption;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.image.DamagedImageException;
+import io.ashlar.cli.image.OpenFiles;
 import io.ashlar.cli.image.VhdFooter;
 import io.ashlar.cli.text.Progress;
 import io.ashlar.cli.text.Words;
@@ -33,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.UUID;
+import org.apache.commons.io.input.ProxyInputStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -102,11 +104,28 @@ final class Import {
             }
             // Unlike a channel's stream, this one also reads named pipes.
             try (InputStream in = new FileInputStream(file.toFile())) {
-                return from(in, file.toString(), bytes, file);
+                return from(unchanged(in, file), file.toString(), bytes, file);
             }
         } catch (IOException e) {
             throw CliException.failed("cannot read " + file + ": " + Reason.of(e));
         }
+    }
+
+    /** Fails at the end of the file if that was modified meanwhile. */
+    private static InputStream unchanged(InputStream in, Path file) throws IOException {
+        OpenFiles open = OpenFiles.of(file);
+        return new ProxyInputStream(in) {
+            @Override
+            protected void afterRead(int count) throws IOException {
+                if (count < 0) {
+                    open.requireUnchanged(file);
+                }
+            }
+
+            @Override
+            public void close() { // its descriptor must stay open for a later check
+            }
+        };
     }
 
     Result fromPipe(InputStream in) {

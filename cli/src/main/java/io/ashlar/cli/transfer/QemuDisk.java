@@ -3,6 +3,8 @@ package io.ashlar.cli.transfer;
 import io.ashlar.backup.nbd.NbdConnection;
 import io.ashlar.cli.common.Waits;
 import io.ashlar.cli.image.DamagedImageException;
+import io.ashlar.cli.image.OpenFiles;
+import io.ashlar.common.Reason;
 import io.ashlar.common.Sizes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,15 +24,14 @@ final class QemuDisk extends InputStream {
     private final Path image;
     private final Process server;
     private final NbdConnection connection;
-    private final RawSource.Verifier atEnd;
+    private final OpenFiles files;
     private long position;
 
     /** The end of the last extent of data that the server has reported. */
     private long dataEnd;
 
-    private QemuDisk(
-            Path image, Process server, NbdConnection connection, RawSource.Verifier atEnd) {
-        this.atEnd = atEnd;
+    private QemuDisk(Path image, Process server, NbdConnection connection, OpenFiles files) {
+        this.files = files;
         this.image = image;
         this.server = server;
         this.connection = connection;
@@ -39,11 +40,11 @@ final class QemuDisk extends InputStream {
     /**
      * The image may be deleted once this returns. The process ends when its connection does.
      *
-     * @param atEnd checks the image again, since QEMU reads zeros from a file that was cut
-     *     meanwhile
+     * @param check runs once the image is open, and any later change of it will be noticed. QEMU
+     *     reads zeros from a file that is cut.
      */
-    static QemuDisk open(Path image, String format, RawSource.Verifier atEnd) throws IOException {
-        Path directory = Files.createTempDirectory("ashlar-");
+    static QemuDisk open(Path image, String format, RawSource.Verifier check) throws IOException {
+        Path directory = socketDirectory();
         Path socket = directory.resolve("nbd");
         Path pid = directory.resolve("pid");
         Path log = directory.resolve("log");
@@ -68,7 +69,15 @@ final class QemuDisk extends InputStream {
                     }
                     Waits.sleep(START_POLL);
                 }
-                return new QemuDisk(image, server, NbdConnection.open(socket), atEnd);
+                NbdConnection connection = connect(socket);
+                try {
+                    var disk = new QemuDisk(image, server, connection, OpenFiles.of(server));
+                    check.verify();
+                    return disk;
+                } catch (IOException | RuntimeException e) {
+                    connection.close();
+                    throw e;
+                }
             } catch (IOException | RuntimeException e) {
                 server.destroy();
                 throw e;
@@ -76,6 +85,33 @@ final class QemuDisk extends InputStream {
         } finally {
             PathUtils.deleteDirectory(directory);
         }
+    }
+
+    private static Path temporaryDirectory() {
+        return Path.of(System.getenv().getOrDefault("TMPDIR", "/tmp"));
+    }
+
+    private static Path socketDirectory() throws IOException {
+        try {
+            return Files.createTempDirectory(temporaryDirectory(), "ashlar-");
+        } catch (IOException e) {
+            throw noSocket(e);
+        }
+    }
+
+    private static NbdConnection connect(Path socket) throws IOException {
+        try {
+            return NbdConnection.open(socket);
+        } catch (IOException e) {
+            throw noSocket(e);
+        }
+    }
+
+    private static IOException noSocket(IOException cause) {
+        return new IOException(
+                "qemu-nbd cannot serve it in %s (%s); free some space there, or set TMPDIR"
+                        .formatted(temporaryDirectory(), Reason.of(cause)),
+                cause);
     }
 
     /** Skips whole blocks that the image declares as zeros, and returns how many bytes. */
@@ -88,8 +124,8 @@ final class QemuDisk extends InputStream {
             NbdConnection.Extent extent = connection.extentAt(position, asked);
             dataEnd = extent.isZero() ? position : position + extent.bytes();
             return skip(extent.zeroBytes() / Sizes.BLOCK_BYTES * Sizes.BLOCK_BYTES);
-        } catch (NbdConnection.ReadException _) {
-            throw undecodable();
+        } catch (IOException e) {
+            throw explained(e);
         }
     }
 
@@ -110,13 +146,13 @@ final class QemuDisk extends InputStream {
             return 0;
         }
         if (count == 0) {
-            atEnd.verify();
+            files.requireUnchanged(image);
             return -1;
         }
         try {
             connection.read(position, ByteBuffer.wrap(target, offset, count).slice());
-        } catch (NbdConnection.ReadException _) {
-            throw undecodable();
+        } catch (IOException e) {
+            throw explained(e);
         }
         position += count;
         return count;
@@ -128,9 +164,12 @@ final class QemuDisk extends InputStream {
         return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
     }
 
-    private DamagedImageException undecodable() {
-        return new DamagedImageException(
-                image, "its data after byte " + position + " cannot be read");
+    private IOException explained(IOException cause) {
+        return cause instanceof NbdConnection.ReadException
+                ? new DamagedImageException(
+                        image, "its data after byte " + position + " cannot be read")
+                : new IOException(
+                        "qemu-nbd, which decodes it, has ended (" + Reason.of(cause) + ")", cause);
     }
 
     @Override

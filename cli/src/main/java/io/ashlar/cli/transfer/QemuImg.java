@@ -30,15 +30,14 @@ public final class QemuImg {
      * @throws CliException if it is not installed
      */
     public static void check(String need, String instead) {
-        try {
-            run(List.of("qemu-img", "--version"));
-        } catch (IOException e) {
-            throw CliException.failed(
-                    need
-                            + " qemu-img, which does not run here ("
-                            + e.getMessage()
-                            + "); install it (Debian: qemu-utils), or "
-                            + instead);
+        for (String program : List.of("qemu-img", "qemu-nbd")) {
+            try {
+                run(List.of(program, "--version"));
+            } catch (IOException e) {
+                throw CliException.failed(
+                        "%s %s, which does not run here (%s); install it (Debian: qemu-utils), or %s"
+                                .formatted(need, program, e.getMessage(), instead));
+            }
         }
     }
 
