@@ -13,7 +13,7 @@
   block:
     - name: Begin the maintenance
       ansible.builtin.command: >-
-        ashlar node maintenance begin {{ ashlar_node_id | int }} --for {{ ashlar_maintenance_timeout | int }}s --local
+        ashlar node maintenance begin {{ ashlar_node_id | int }} --for {{ ashlar_maintenance_timeout | int }}s --local -o json
         {{ '--allow-pause' if ashlar_allow_pause | bool else '' }}
       register: ashlar_node_maintenance
       until: ashlar_node_maintenance.rc == 0
@@ -23,6 +23,6 @@
 
     - name: Note that this maintenance is a playbook's
       ansible.builtin.copy:
-        content: ""
+        content: "{{ (ashlar_node_maintenance.stdout | from_json).maintenanceUntil }}"
         dest: "{{ ashlar_node_maintenance_marker }}"
         mode: "0644"

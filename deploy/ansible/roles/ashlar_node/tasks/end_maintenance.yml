@@ -1,12 +1,15 @@
 ---
-# Does nothing unless a playbook has begun this node's maintenance.
+# Does nothing unless a playbook has begun this node's maintenance. After its expiry, a maintenance is someone else's.
 - name: Look for a playbook's maintenance
-  ansible.builtin.stat:
-    path: "{{ ashlar_node_maintenance_marker }}"
+  ansible.builtin.shell: >-
+    test -s {{ ashlar_node_maintenance_marker }} && test "$(date -f {{ ashlar_node_maintenance_marker }} +%s)" -gt "$(date +%s)"
   register: ashlar_node_in_maintenance
+  failed_when: false
+  changed_when: false
+  check_mode: false
 
 - name: End it
-  when: ashlar_node_in_maintenance.stat.exists and not ansible_check_mode
+  when: ashlar_node_in_maintenance.rc == 0 and not ansible_check_mode
   block:
     - name: Make sure that the node runs
       ansible.builtin.systemd:

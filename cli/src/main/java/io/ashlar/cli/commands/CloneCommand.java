@@ -153,11 +153,23 @@ final class CloneCommand implements Runnable {
             }
         }
         if (flatten) {
-            connection.send(Api.startJob(VolumeCommand.flattened(name)));
+            startFlatten(name);
         }
         if (connection.isForPeople()) {
             connection.write("volume " + name + " is a clone of " + source + mapped);
         }
         connection.warn(clone.value().notes());
+    }
+
+    private void startFlatten(String name) {
+        try {
+            connection.send(Api.startJob(VolumeCommand.flattened(name)));
+        } catch (CliException e) {
+            // An earlier run has begun or finished it.
+            if (!Boolean.TRUE.equals(labels.existOk())
+                    || !(e.hasApiCode("exists") || e.hasApiCode("invalid"))) {
+                throw e;
+            }
+        }
     }
 }

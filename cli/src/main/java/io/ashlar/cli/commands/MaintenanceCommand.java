@@ -74,8 +74,8 @@ public final class MaintenanceCommand {
         connection.print(
                 reply,
                 _ ->
-                        "node %s is in maintenance until %s, and can be stopped\n"
-                                .formatted(node, until));
+                        "node %s is in maintenance until %s%s\n"
+                                .formatted(node, until, extendsIt ? "" : ", and can be stopped"));
     }
 
     private static boolean hasRoles(Schemas.Node node) {
@@ -105,6 +105,7 @@ public final class MaintenanceCommand {
                     boolean isForced)
             throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(connection.seconds(time));
+        boolean wasIn = connection.send(Api.showMaintenance(node)).value().until() != null;
         String shown = "";
         while (!isForced && System.nanoTime() - deadline < 0) {
             String awaited =
@@ -124,6 +125,9 @@ public final class MaintenanceCommand {
         }
         connection.print(
                 Api.endMaintenance(node, isForced),
-                "the maintenance of node " + node + " has ended\n");
+                (wasIn
+                                ? "the maintenance of node %s has ended\n"
+                                : "node %s is not in maintenance\n")
+                        .formatted(node));
     }
 }

@@ -189,6 +189,10 @@ public final class StatusText {
     }
 
     private static String state(Schemas.Node node) {
+        return liveness(node) + (node.maintenanceUntil() == null ? "" : ", in maintenance");
+    }
+
+    private static String liveness(Schemas.Node node) {
         if (!node.up()) {
             return "down";
         }

@@ -14,6 +14,7 @@ import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.Maintenance;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.state.ControlState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,6 +77,15 @@ public record MaintenanceOperations(
                     "node %s is in maintenance already, until %s"
                             .formatted(id, Timestamps.of(present(node).untilMillis())),
                     "extend it if it is yours; 'ashlar audit' shows who began it");
+        }
+        if (state.jobs()
+                .hasOpen(kind ->
+                        kind instanceof JobKind.Rebuild(var process)
+                                && process.node().equals(node.id()))) {
+            throw ControlException.conflict(
+                    "in_use",
+                    "node %s is being rebuilt elsewhere".formatted(id),
+                    "start it, or let the rebuild finish; 'ashlar health mute' mutes its outage");
         }
         PathSurvey paths = stopChecks.paths();
         List<Schemas.StopObstacle> obstacles =

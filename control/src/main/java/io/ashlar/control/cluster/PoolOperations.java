@@ -85,7 +85,14 @@ public record PoolOperations(
         }
         List<Placement> placements;
         try {
-            placements = Planner.place(groups, replicas, layout, state.servers());
+            placements =
+                    Planner.place(
+                            groups,
+                            replicas,
+                            layout,
+                            state.servers().stream()
+                                    .filter(node -> !node.isInMaintenance())
+                                    .toList());
         } catch (IllegalArgumentException e) {
             throw ControlException.invalid(
                     "pool " + name + " cannot be placed: " + e.getMessage(),

@@ -75,6 +75,42 @@ class LocksApiTest extends ProjectFixture {
     }
 
     @Test
+    void aVolumeThatJoinsAScheduleByItsLabelDoesNotCancelADelayedChange() throws Exception {
+        ok(admin, "PUT", "/v1/schedules/gold", "{'labels':['tier'],'everySeconds':3600,'keep':2}");
+        ok(admin, "PATCH", "/v1/locks", "{'delaySeconds':600}");
+        call(admin, "DELETE", "/v1/schedules/gold?reduceProtection=true", "");
+        assertThat(fixture.metadata.state().locks().pending()).hasSize(1);
+
+        ok(admin, "POST", "/v1/volumes", "{'name':'new','size':'4MiB','labels':{'tier':'gold'}}");
+
+        assertThat(fixture.metadata.state().locks().pending()).hasSize(1);
+    }
+
+    @Test
+    void aProjectCannotTakeAVolumeOutOfAnAdministratorsSchedule() throws Exception {
+        ok(admin, "POST", "/v1/projects", "{'name':'tenant'}");
+        String tenant =
+                ok(admin, "POST", "/v1/tokens", "{'name':'tenant:app','role':'operator'}")
+                        .path("secret")
+                        .asString();
+        ok(
+                admin,
+                "PUT",
+                "/v1/schedules/tenant:gold",
+                "{'labels':['tier'],'everySeconds':3600,'keep':2}");
+        ok(tenant, "POST", "/v1/volumes", "{'name':'new','size':'4MiB','labels':{'tier':'gold'}}");
+
+        assertRefused(
+                call(
+                        tenant,
+                        "PATCH",
+                        "/v1/volumes/new/labels?reduceProtection=true",
+                        "{'labels':{'tier':null}}"),
+                403,
+                "selects this volume");
+    }
+
+    @Test
     void onlyRootRaisesTheLongestLock() throws Exception {
         assertRefused(
                 call(admin, "PATCH", "/v1/locks", "{'lockSecondsMax':315360000}"), 403, "--local");

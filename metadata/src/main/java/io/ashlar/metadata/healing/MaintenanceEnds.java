@@ -73,6 +73,7 @@ final class MaintenanceEnds {
         return false;
     }
 
+    /** A node in maintenance may be stopped at any time, so it does not count. */
     private static List<NodeId> working(Situation situation, PgConfig group) {
         return group.members().values().stream()
                 .filter(member -> {
@@ -80,6 +81,7 @@ final class MaintenanceEnds {
                     return node != null
                             && node.incarnation() == member.incarnation()
                             && node.deviceBytes().containsKey(member.device())
+                            && !node.isInMaintenance()
                             && !situation.silent().contains(node.id());
                 })
                 .map(Member::node)
@@ -92,7 +94,8 @@ final class MaintenanceEnds {
                         situation.state().nodes(),
                         (node, _) ->
                                 countedAsUp.contains(node.id())
-                                        || !situation.silent().contains(node.id()))
+                                        || !(node.isInMaintenance()
+                                                || situation.silent().contains(node.id())))
                 .spare();
     }
 }

@@ -6,7 +6,6 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterSettings;
-import io.ashlar.metadata.cluster.Maintenance;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.NodeRecord.AdminState;
 import io.ashlar.metadata.cluster.PgConfig;
@@ -114,15 +113,14 @@ public final class PlacementController {
         List<Command> commands = new ArrayList<>();
         PoolChanges changes = new PoolChanges(situation);
         FragmentPlans fragments = new FragmentPlans(situation);
-        SortedSet<NodeId> holding = Maintenance.nodesIn(state.nodes());
-        holding.addAll(situation.silent());
+
         for (Pool pool : state.pools().values()) {
             Optional<Command> change = changes.next(pool);
             change.ifPresent(commands::add);
             fragments.next(pool).ifPresent(commands::add);
             if (!(change.orElse(null)
                     instanceof ClusterCommand.SplitPool)) { // smaller groups move less
-                plans.retarget(state, pool, situation.leaving(), holding, links)
+                plans.retarget(state, pool, situation.leaving(), situation.silent(), links)
                         .forEach(moves::take);
             }
         }

@@ -142,6 +142,21 @@ class MaintenanceTest {
     }
 
     @Test
+    void itAlsoYieldsBeforeTheNodeIsStopped() {
+        cluster.applied(begin(NODE, 3600));
+        groups().stream()
+                .filter(group -> group.targets().contains(NODE))
+                .flatMap(group -> group.targets().stream())
+                .filter(node -> !node.equals(NODE))
+                .limit(1)
+                .forEach(silent::add);
+
+        pass(12);
+
+        assertThat(isInMaintenance()).isFalse();
+    }
+
+    @Test
     void aPlannedStopDoesNotAddToTheNextOutage() {
         cluster.applied(begin(NODE, 200));
         silent.add(NODE);

@@ -25,6 +25,7 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * Compares the settings of the objects whose weakening the cluster lock delays. Values that the
@@ -120,7 +121,13 @@ final class SettingChanges {
                 .time("lock", SnapshotSchedule::lockSeconds)
                 .value("selection by project", schedule -> schedule.selection().isByProject())
                 .set("labels", schedule -> schedule.selection().labels())
-                .set("volumes", schedule -> names(schedule.volumes()));
+                .set(
+                        "volumes",
+                        schedule ->
+                                names(
+                                        schedule.volumes().stream()
+                                                .filter(schedule::names)
+                                                .collect(Collectors.toCollection(TreeSet::new))));
     }
 
     private Fields<BackupPolicy> ofPolicy(Fields<BackupPolicy> fields) {

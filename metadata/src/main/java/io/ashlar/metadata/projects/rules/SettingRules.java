@@ -16,6 +16,7 @@ import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ProjectView;
 import io.ashlar.metadata.volumes.SnapshotRecord;
@@ -121,10 +122,11 @@ public final class SettingRules {
             return ofProject(step, change, result);
         }
         String problem = problem(step.state(), command);
+        ControlState after = result.state();
+        problem = problem == null ? deselection(step.state(), after) : problem;
         if (problem != null) {
             throw new Rejection(Reason.FORBIDDEN, problem);
         }
-        ControlState after = result.state();
         return result.with(after.withProjects(after.projects().with(owned(step.state(), command))));
     }
 
@@ -156,6 +158,26 @@ public final class SettingRules {
                             + "; ask an administrator to change it";
             default -> null;
         };
+    }
+
+    /** Of a volume whose labels take it out of an administrator's schedule. */
+    private static @Nullable String deselection(ControlState before, ControlState after) {
+        for (String name : SortedMaps.changedKeys(before.schedules(), after.schedules())) {
+            if (before.projects().owners().adminSchedules().contains(name)
+                    && before.schedules().get(name) instanceof SnapshotSchedule was
+                    && after.schedules().get(name) instanceof SnapshotSchedule is
+                    && was.members(before).stream()
+                            .anyMatch(volume ->
+                                    !is.volumes().contains(volume.id())
+                                            && after.volumes().get(volume.id())
+                                                    instanceof VolumeRecord now
+                                            && !now.isTrashed())) {
+                return "an administrator has set schedule "
+                        + Projects.localName(name)
+                        + ", which selects this volume by its labels; keep them, or ask an administrator";
+            }
+        }
+        return null;
     }
 
     private static @Nullable String fenceProblem(ControlState state, String host) {
