@@ -5,7 +5,7 @@ import { openMessage } from "../components/dialog.js";
 import { checkboxField, checklistField, linesField, namesField, sideBySide, textField } from "../components/fields.js";
 import { openConfirmation, openForm } from "../components/form.js";
 import { showToast } from "../components/toast.js";
-import { ApiError, path, request } from "../core/api.js";
+import { ApiError, forceQuery, path, request } from "../core/api.js";
 import { count, sentence, time } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
 import { list, requireUnused, unchangedFromNow } from "../core/objects.js";
@@ -117,14 +117,21 @@ export async function pruneRepository(name) {
  * @param {VolumeBackup} backup
  */
 export async function deleteBackup(repository, { id, time: taken }) {
-  openConfirmation({
-    verb: "Delete",
-    subject: `backup ${id}`,
-    effect: `The volumes can no longer be restored as they were at ${time(taken)}.`,
+  openForm({
+    title: `Delete backup ${id}`,
+    content: [
+      html`<p>The volumes can no longer be restored as they were at ${time(taken)}.</p>`,
+      checkboxField("Force: no other cluster is restoring from it", "force"),
+    ],
+    submit: "Delete",
+    isDestructive: true,
     check: await unchangedFromNow("backup-repositories", repository),
-    change: { method: "DELETE", url: path`/v1/backup-repositories/${repository}/backups/${id}` },
-    done: "Deleting",
-    next: "#/backups",
+    change: ({ force }) => ({
+      method: "DELETE",
+      url: path`/v1/backup-repositories/${repository}/backups/${id}` + forceQuery(force),
+    }),
+    confirmation: () => `Deleting backup ${id}.`,
+    next: () => "#/backups",
     typedName: id,
   });
 }

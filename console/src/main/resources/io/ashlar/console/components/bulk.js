@@ -126,6 +126,7 @@ class BulkForm {
     }
     this.#isPending = true;
     this.#error = undefined;
+    this.#failures = [];
     try {
       const values = formValues(event);
       const changes = this.#changes(values);

@@ -7,6 +7,7 @@ const OPTIONS = [
   [/repeat this with --assume-detached/g, 'confirm "The hosts have detached the volume"'],
   [/repeat with --force \(force=true in the API\)/, 'confirm "Force"'],
   [/repeat with --force \(force: true in the API\)/, 'confirm "Allow a code and replicas"'],
+  [/if it is complete, add --force/, 'if it is complete, confirm "Force"'],
   [/under another name \(--as, --suffix\)/, 'with another "New name" or "Suffix"'],
   [/'s --label and --project/, "'s labels and project"],
   [/with 'ashlar node maintenance begin --allow-pause'/, 'with "Accept that hosts pause"'],

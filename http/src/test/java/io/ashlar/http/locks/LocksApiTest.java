@@ -88,11 +88,7 @@ class LocksApiTest extends ProjectFixture {
 
     @Test
     void aProjectCannotTakeAVolumeOutOfAnAdministratorsSchedule() throws Exception {
-        ok(admin, "POST", "/v1/projects", "{'name':'tenant'}");
-        String tenant =
-                ok(admin, "POST", "/v1/tokens", "{'name':'tenant:app','role':'operator'}")
-                        .path("secret")
-                        .asString();
+        String tenant = project("tenant", "{}");
         ok(
                 admin,
                 "PUT",

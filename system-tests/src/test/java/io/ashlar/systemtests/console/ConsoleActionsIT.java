@@ -133,7 +133,7 @@ final class ConsoleActionsIT extends ConsoleFixture {
         try (MultipathClient host = connect(7)) {
             host.write(0, filled(2));
             browser.openForm("Roll back monday");
-            assertThat(browser.text("dialog")).contains(HOST, "Unmount it first");
+            assertThat(browser.text("dialog")).contains(HOST, "Unmount the volume there first");
         }
         browser.complete("Type db to confirm", "db");
         assertHolds(7, 1);
@@ -166,6 +166,7 @@ final class ConsoleActionsIT extends ConsoleFixture {
 
         browser.openForm("Create schedule");
         browser.type("Name", "nightly");
+        browser.toggle("db");
         browser.click("Save");
         browser.awaitText("dialog", "Schedule nightly exists already");
         browser.submit("Cancel");

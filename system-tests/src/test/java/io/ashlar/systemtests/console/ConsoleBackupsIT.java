@@ -3,15 +3,10 @@ package io.ashlar.systemtests.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.backup.S3Server;
-import io.ashlar.systemtests.iscsi.SessionOptions;
-import io.ashlar.systemtests.multipath.MultipathClient;
-import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.List;
-import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,7 +18,6 @@ import tools.jackson.databind.JsonNode;
 @Tag("console")
 @Tag("needs.chromium-driver")
 final class ConsoleBackupsIT extends ConsoleFixture {
-    private static final int WRITE_BYTES = 256 << 10;
 
     @BeforeAll
     static void start() throws Exception {
@@ -75,7 +69,8 @@ final class ConsoleBackupsIT extends ConsoleFixture {
         try (var s3 = new S3Server(Files.createDirectory(directory.resolve("s3")), port)) {
             openRepositoryForm();
             browser.toggle("Address the bucket as a virtual host");
-            browser.complete(
+            browser.refuse(
+                    "A virtual host needs the server's name",
                     "Name",
                     "keyed",
                     "Location",
@@ -90,11 +85,13 @@ final class ConsoleBackupsIT extends ConsoleFixture {
                     S3Server.SECRET,
                     "CA certificate",
                     Files.readString(s3.certificate()));
+            browser.toggle("Address the bucket as a virtual host");
+            browser.complete();
             JsonNode keyed = named("backup-repositories", "keyed");
             assertThat(
-                            Stream.of("endpoint", "region", "accessKeyId", "virtualHost")
+                            Stream.of("endpoint", "region", "accessKeyId")
                                     .map(field -> keyed.path(field).asString()))
-                    .containsExactly(s3.httpsUrl(), "us-east-1", S3Server.KEY_ID, "true");
+                    .containsExactly(s3.httpsUrl(), "us-east-1", S3Server.KEY_ID);
 
             openRepositoryForm();
             browser.toggle("Use each node");
@@ -146,6 +143,7 @@ final class ConsoleBackupsIT extends ConsoleFixture {
         browser.awaitText("[aria-label=Policies]", "Selects no volume");
         browser.screenshots("policy-empty");
         browser.click("Dismiss");
+        assertOnlyRefusalsWereLogged();
         JsonNode policy = cluster.get("backup-policies/gold");
         assertThat(
                         Stream.of(
@@ -164,7 +162,7 @@ final class ConsoleBackupsIT extends ConsoleFixture {
 
         browser.openForm("Edit gold");
         browser.choose("Repository", "second");
-        browser.complete();
+        browser.confirmReduction("stop the backups of policy gold to repository first");
         assertThat(cluster.get("backup-policies/gold").path("repository").asString())
                 .isEqualTo("second");
     }
@@ -194,25 +192,16 @@ final class ConsoleBackupsIT extends ConsoleFixture {
                 "a second backup",
                 () -> cluster.get("backup-repositories/pair/backups").size() == 2);
         show("backups/pair", backup);
-        browser.perform("Delete " + backup, "Type " + backup + " to confirm", backup);
+        browser.openForm("Delete " + backup);
+        browser.refuse("confirm \"Force\"", "Type " + backup + " to confirm", backup);
+        browser.toggle("Force");
+        browser.complete();
         browser.await(
                 "the deletion",
                 () ->
                         !cluster.get("backup-repositories/pair/backups")
                                 .findValuesAsString("id")
                                 .contains(backup));
-    }
-
-    private static void writeRandomData(int lun) throws Exception {
-        var session =
-                SessionOptions.of(
-                        cluster.nodes.portal(1), cluster.get("status").path("target").asString());
-        try (MultipathClient host =
-                MultipathClient.open(List.of(session), lun, MultipathOptions.DEFAULT)) {
-            byte[] data = new byte[WRITE_BYTES];
-            new Random(1).nextBytes(data);
-            host.write(0, data);
-        }
     }
 
     private static void damageLargestPack(Path repository) throws Exception {
@@ -232,7 +221,7 @@ final class ConsoleBackupsIT extends ConsoleFixture {
     void warnsOfADamagedBackupAndShowsItsRestoreAsStalled() throws Exception {
         Path location = addRepository("rotten");
         createVolume("ledger");
-        writeRandomData(cluster.change("PUT", "volumes/ledger/any-host", "{}").path("lun").asInt());
+        writeRandomData("ledger", 1);
         String backup = backUp("rotten", "'ledger'");
         show("backups/rotten", backup);
         damageLargestPack(location);

@@ -77,7 +77,10 @@ final class ConsoleCluster implements AutoCloseable {
         Matcher address = Pattern.compile("console +(https://\\S+)").matcher(welcome);
         assertThat(address.find()).as(welcome).isTrue();
         url = address.group(1);
-        api = NodeApi.secure(URI.create(nodes.apiUrl(1)), nodes.directory().resolve("login.json"));
+        api =
+                NodeApi.secure(
+                        URI.create(nodes.apiUrl(1).replace("http:", "https:")),
+                        nodes.directory().resolve("login.json"));
     }
 
     String url(String page) {

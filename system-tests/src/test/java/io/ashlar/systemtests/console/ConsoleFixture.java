@@ -2,8 +2,12 @@ package io.ashlar.systemtests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.systemtests.iscsi.SessionOptions;
+import io.ashlar.systemtests.multipath.MultipathClient;
+import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -11,6 +15,8 @@ import tools.jackson.databind.JsonNode;
 /** A cluster of one node and a browser, which the tests of one subclass share. */
 abstract class ConsoleFixture {
     @TempDir static Path directory;
+    static final int WRITE_BYTES = 256 << 10;
+
     static ConsoleCluster cluster;
     static Browser browser;
 
@@ -39,6 +45,23 @@ abstract class ConsoleFixture {
 
     static JsonNode createVolume(String name) throws Exception {
         return cluster.change("POST", "volumes", "{'name': '%s', 'size': '16MiB'}".formatted(name));
+    }
+
+    /** Maps a volume to every host, and writes this many times {@link #WRITE_BYTES} to it. */
+    static void writeRandomData(String volume, int writes) throws Exception {
+        int lun =
+                cluster.change("PUT", "volumes/" + volume + "/any-host", "{}").path("lun").asInt();
+        var session =
+                SessionOptions.of(
+                        cluster.nodes.portal(1), cluster.get("status").path("target").asString());
+        try (MultipathClient host =
+                MultipathClient.open(List.of(session), lun, MultipathOptions.DEFAULT)) {
+            byte[] data = new byte[WRITE_BYTES];
+            new Random(1).nextBytes(data);
+            for (int i = 0; i < writes; i++) {
+                host.write((long) i * WRITE_BYTES / 512, data);
+            }
+        }
     }
 
     static List<String> names(String list) throws Exception {

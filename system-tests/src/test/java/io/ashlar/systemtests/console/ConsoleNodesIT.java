@@ -3,6 +3,7 @@ package io.ashlar.systemtests.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -36,6 +37,12 @@ final class ConsoleNodesIT extends ConsoleFixture {
                 .isEqualTo(total + " 0 in sync");
         browser.screenshots("nodes-down");
 
+        cluster.change(
+                "PATCH",
+                "settings",
+                "{'copyBytesPerSecondMin': 1048576, 'copyBytesPerSecondMax': 1048576}");
+        createVolume("missed");
+        writeRandomData("missed", 48);
         show("overview", "NODE_DOWN");
         browser.evaluate(RECORD_CATCH_UP);
         cluster.nodes.startNode(3);
@@ -48,7 +55,7 @@ final class ConsoleNodesIT extends ConsoleFixture {
                     }
                     return cluster.get("nodes/3").path("replicas").asInt() == total;
                 });
-        assertThat((java.util.List<?>) browser.evaluate("[...catchUps]"))
+        assertThat((List<?>) browser.evaluate("[...catchUps]"))
                 .isNotEmpty()
                 .allSatisfy(text ->
                         assertThat(text.toString())

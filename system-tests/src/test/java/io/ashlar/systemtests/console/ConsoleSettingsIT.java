@@ -91,8 +91,7 @@ final class ConsoleSettingsIT extends ConsoleFixture {
         browser.choose("Erasure code for cold data", "2+1");
         browser.refuse("or confirm \"Allow a code and replicas\"", "Cold after", "2 h");
         browser.toggle("Allow a code");
-        browser.takeErrors();
-        browser.confirmReduction("Reduce the protection");
+        browser.complete();
         assertThat(pool("/coding/code") + " " + pool("/coding/coldSeconds")).isEqualTo("2+1 7200");
         for (String fragmentClass : List.of("nvme", "ssd", "hdd", "same")) {
             editPool("Class for fragments", fragmentClass);
