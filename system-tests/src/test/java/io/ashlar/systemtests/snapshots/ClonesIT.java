@@ -108,7 +108,7 @@ final class ClonesIT {
                         + " --key-file "
                         + directory.resolve("key"));
         run(cluster, "backup policy set clones disk --repository clones --wait");
-        run(cluster, "volume delete disk --now --yes");
+        run(cluster, "volume delete disk --defer --yes");
 
         String warnings =
                 cluster.ashlar(1, "backup", "restore", "clones", "clones").orThrow().errors();
