@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Tracks the writes that a device has refused for lack of space, so that it also refuses the queued
- * writes that depend on them (docs/protocol.md, "No gaps"). Thread-safe.
+ * writes that depend on them (docs/dev/protocol.md, "No gaps"). Thread-safe.
  */
 public final class RefusedBatches {
     /** Groups with a refused log entry. A later entry would leave a gap in the log. */

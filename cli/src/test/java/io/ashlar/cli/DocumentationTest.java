@@ -40,7 +40,7 @@ class DocumentationTest {
 
     /** A rule that a comment names, perhaps over the end of a line, and perhaps with another. */
     private static final Pattern RULES =
-            Pattern.compile("docs/protocol\\.md,((?: (?:and )?\"[^\"]+\")+)");
+            Pattern.compile("docs/dev/protocol\\.md,((?: (?:and )?\"[^\"]+\")+)");
 
     private static final Pattern QUOTED = Pattern.compile("\"([^\"]+)\"");
     private static final Pattern NEXT_LINE = Pattern.compile("\\s*\n\\s*(?:\\*(?!/)|//)?\\s*");
@@ -175,11 +175,11 @@ class DocumentationTest {
     /** Protects who reads a comment: the rule that it names is explained. */
     @Test
     void everyRuleThatACommentNamesIsInTheProtocol() throws IOException {
-        List<String> rules = headings(ROOT.resolve("docs/protocol.md"));
+        List<String> rules = headings(ROOT.resolve("docs/dev/protocol.md"));
         List<String> unknown = new ArrayList<>();
         for (Path source : sources) {
             String text = Files.readString(source);
-            if (text.contains("docs/protocol.md")) {
+            if (text.contains("docs/dev/protocol.md")) {
                 for (String names : groups(RULES, NEXT_LINE.matcher(text).replaceAll(" "))) {
                     groups(QUOTED, names).stream()
                             .filter(rule -> !rules.contains(rule))

@@ -5,8 +5,8 @@ import java.util.List;
 
 /**
  * Consecutive layers of one volume; a read returns the newest version of each block among them
- * (docs/protocol.md, "Layers"). The contents of a volume, clone or snapshot are a list of spans,
- * newest first: a block missing from one span is read from the next.
+ * (docs/dev/protocol.md, "Layers"). The contents of a volume, clone or snapshot are a list of
+ * spans, newest first: a block missing from one span is read from the next.
  *
  * <p>Data beyond the end of a shrunk volume stays hidden even if the volume grows again, so a span
  * may end before its chunks do (ADR 20).

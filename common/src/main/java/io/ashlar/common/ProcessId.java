@@ -2,7 +2,7 @@ package io.ashlar.common;
 
 /**
  * One process of a node. The incarnation changes at every start; messages from another incarnation
- * of the same node are ignored (docs/protocol.md, "Members").
+ * of the same node are ignored (docs/dev/protocol.md, "Members").
  */
 public record ProcessId(NodeId node, long incarnation) implements Comparable<ProcessId> {
     @Override

@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 /**
  * The client interface to all placement groups, used by volume owners. It finds each group's
  * primary in the view, and retries a request across failovers and broken streams until its outcome
- * is final. It does not order overlapping requests; the owner serializes them (docs/protocol.md,
- * "One write per block").
+ * is final. It does not order overlapping requests; the owner serializes them
+ * (docs/dev/protocol.md, "One write per block").
  */
 public interface BlockGroups {
     /**

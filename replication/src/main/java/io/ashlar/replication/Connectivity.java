@@ -3,7 +3,8 @@ package io.ashlar.replication;
 import io.ashlar.common.ProcessId;
 
 /**
- * The isolation state of this node and its peers (docs/protocol.md, "Isolated nodes"). Thread-safe.
+ * The isolation state of this node and its peers (docs/dev/protocol.md, "Isolated nodes").
+ * Thread-safe.
  */
 public interface Connectivity {
     /** Whether this node is isolated, and so must neither detect failures nor count as live. */

@@ -4,8 +4,8 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
 
 /**
- * Messages of a stream that stay in order among themselves (docs/protocol.md, "Streams"). A message
- * may overtake those of other flows while they are queued at the sender.
+ * Messages of a stream that stay in order among themselves (docs/dev/protocol.md, "Streams"). A
+ * message may overtake those of other flows while they are queued at the sender.
  *
  * @param key the same for all messages of the flow
  * @param share the volume, or kind of traffic, whose turns on the link this message uses

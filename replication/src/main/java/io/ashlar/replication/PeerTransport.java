@@ -8,7 +8,7 @@ import java.util.Collection;
  * Messaging between the nodes of a cluster. Each pair of processes has one numbered stream per lane
  * and direction, which delivers without duplicates, and in order within each {@link Flow}. When a
  * stream breaks, an unknown suffix is lost. The next stream is accepted only after all messages of
- * the previous one were delivered or dropped (docs/protocol.md, "Streams"). Thread-safe.
+ * the previous one were delivered or dropped (docs/dev/protocol.md, "Streams"). Thread-safe.
  */
 public interface PeerTransport {
     /** Largest body of a message, in bytes. */
@@ -62,7 +62,7 @@ public interface PeerTransport {
 
     /**
      * The bytes that each source of data may have outstanding. The queues hold a multiple of it, so
-     * senders that keep within it never overflow them (docs/protocol.md, "Bounded memory").
+     * senders that keep within it never overflow them (docs/dev/protocol.md, "Bounded memory").
      */
     default long budgetBytes() {
         return Integer.MAX_VALUE;

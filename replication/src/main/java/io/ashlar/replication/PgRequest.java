@@ -12,7 +12,8 @@ import java.util.Optional;
 
 /**
  * A request from a volume's owner to a placement group. It carries the owner's access epoch; the
- * primary rejects an epoch below the highest that it has seen (docs/protocol.md, "Access epochs").
+ * primary rejects an epoch below the highest that it has seen (docs/dev/protocol.md, "Access
+ * epochs").
  */
 public sealed interface PgRequest {
     PgId pg();

@@ -6,9 +6,9 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Switches for the steps of docs/protocol.md, "Rules of placement groups". The simulation disables
- * each to show that it detects the resulting bug. All are enabled in production. A new rule needs a
- * constant here, one check where it is enforced, and a mutant.
+ * Switches for the steps of docs/dev/protocol.md, "Rules of placement groups". The simulation
+ * disables each to show that it detects the resulting bug. All are enabled in production. A new
+ * rule needs a constant here, one check where it is enforced, and a mutant.
  *
  * @param off the disabled rules
  */

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Limits the data of other nodes' requests to this node's primaries (docs/protocol.md, "Bounded
+ * Limits the data of other nodes' requests to this node's primaries (docs/dev/protocol.md, "Bounded
  * memory"). Without it, the budgets of all owners would add up at one node. Requests of this node
  * are counted by their owner. Thread-safe.
  *

@@ -34,7 +34,7 @@ public final class Convergence {
     private static final long SETTLING_NANOS = SimWorld.SECOND;
     private static final long POLL_NANOS = 20 * SimWorld.MILLI;
 
-    /** See docs/protocol.md, "Hold-down". */
+    /** See docs/dev/protocol.md, "Hold-down". */
     private static final long HOLD_DOWN_NANOS_MAX = 2 * 60 * SimWorld.SECOND;
 
     private final SimulatedCluster cluster;

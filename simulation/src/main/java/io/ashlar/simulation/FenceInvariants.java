@@ -20,9 +20,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks the owners' messages against docs/protocol.md, "Rules of volumes", which finds violations
- * long before one happens to affect a host. Unlike any node, it knows the newest state of the
- * control log at every message.
+ * Checks the owners' messages against docs/dev/protocol.md, "Rules of volumes", which finds
+ * violations long before one happens to affect a host. Unlike any node, it knows the newest state
+ * of the control log at every message.
  *
  * <ul>
  *   <li>H1: a handover is complete. After an owner has sent it and the volume has moved, that owner

@@ -34,7 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The invariants of docs/protocol.md that can be seen while the cluster runs. */
+/** The invariants of docs/dev/protocol.md that can be seen while the cluster runs. */
 final class Invariants implements SimDisk.Observer {
     /** Size of the stored state of a group without a catch-up; a learner's state is longer. */
     private static final int NO_LEARN_STATE_BYTES = 2;

@@ -21,7 +21,8 @@ import java.util.Set;
 
 /**
  * Stops all nodes in the middle of a run, and recovers the cluster from its newest state and a
- * survey of the disks (docs/protocol.md, "Rules of recovery"). No acknowledged write may be lost.
+ * survey of the disks (docs/dev/protocol.md, "Rules of recovery"). No acknowledged write may be
+ * lost.
  */
 record Recoveries(SimulatedCluster cluster) {
     private static final long WALL_CLOCK_MILLIS = 1_800_000_000_000L;

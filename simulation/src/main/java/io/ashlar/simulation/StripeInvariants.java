@@ -43,7 +43,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The invariants E1, E2 and E4 of docs/protocol.md, and reads through stripes for the other checks.
+ * The invariants E1, E2 and E4 of docs/dev/protocol.md, and reads through stripes for the other
+ * checks.
  */
 final class StripeInvariants {
     private record Stored(DeviceId device, ChunkId id) {}

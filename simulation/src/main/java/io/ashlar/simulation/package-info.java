@@ -1,7 +1,7 @@
 /**
  * The deterministic simulation of a whole cluster: the shipping code on a virtual clock, in one
- * thread, from one seed, with faults (docs/simulation.md). Test support: no production code depends
- * on it.
+ * thread, from one seed, with faults (docs/dev/simulation.md). Test support: no production code
+ * depends on it.
  */
 @NullMarked
 package io.ashlar.simulation;

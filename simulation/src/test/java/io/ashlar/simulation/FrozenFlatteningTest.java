@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A snapshot of a clone is taken while the clone gets a copy of its own, and a host writes after it
- * (docs/protocol.md, "Layers"): the snapshot shows what was there when it was taken.
+ * (docs/dev/protocol.md, "Layers"): the snapshot shows what was there when it was taken.
  */
 final class FrozenFlatteningTest {
     private static final long SEED = 50;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A volume is deleted, and the primary dies when one member has the trim of a whole chunk, and the
- * other one, which leads next, has not (docs/protocol.md, "Reconcile").
+ * other one, which leads next, has not (docs/dev/protocol.md, "Reconcile").
  */
 final class HalfTrimmedChunkTest {
     /** Only some schedules elect the member that lacks the trim. */

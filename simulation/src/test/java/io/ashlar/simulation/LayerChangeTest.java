@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Reads during which their layers change (docs/protocol.md, "Layered reads"). Each schedule also
- * runs without its rule, and must then return wrong data.
+ * Reads during which their layers change (docs/dev/protocol.md, "Layered reads"). Each schedule
+ * also runs without its rule, and must then return wrong data.
  */
 final class LayerChangeTest {
     private static final byte OLD = 1;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A node's disk fails after the node was made a member by it, and before the group was put on it
- * (docs/protocol.md, "Members"): the group is on the node's other disk then.
+ * (docs/dev/protocol.md, "Members"): the group is on the node's other disk then.
  */
 final class MisplacedGroupTest {
     private static final long SEED = 34;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A learner's disk is far behind with its writes, and hosts then discard those chunks. It must not
- * return to the group with them (docs/protocol.md, "Learners").
+ * return to the group with them (docs/dev/protocol.md, "Learners").
  */
 final class QueuedWritesTest {
     private static final List<Long> SEEDS = LongStream.range(1, 17).boxed().toList();

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * R10: a volume that restored disks have left inconsistent is held (docs/protocol.md, "Restored
+ * R10: a volume that restored disks have left inconsistent is held (docs/dev/protocol.md, "Restored
  * clusters").
  */
 final class RestoredClusterTest {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /**
  * A node has left a group and come back to it on another of its disks. Then all power goes, and it
  * starts with a view of when it had the group on the first disk, where nothing of it is any more
- * (docs/protocol.md, "Members"). Chance alone takes many thousand runs to repeat that.
+ * (docs/dev/protocol.md, "Members"). Chance alone takes many thousand runs to repeat that.
  */
 final class ReturnOnAnotherDiskTest {
     private static final long SEED = 30;

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A machine that is put back to an earlier image destroys no other machine's acknowledged writes
- * (docs/protocol.md, "Rules for machines that go back in time").
+ * (docs/dev/protocol.md, "Rules for machines that go back in time").
  */
 final class RollbackTest {
     private static final NodeId FIRST = new NodeId(1);

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Whole clusters of what ships under random faults: the invariants R1 to R6, F1 and F2 of
- * docs/protocol.md hold in every run, for owners who drive the groups and for hosts who see disks.
+ * docs/dev/protocol.md hold in every run, for owners who drive the groups and for hosts who see
+ * disks.
  */
 final class SimulationTest {
     @Test

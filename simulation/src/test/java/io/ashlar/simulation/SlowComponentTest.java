@@ -32,7 +32,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A node, link or disk that is far slower than its peers (docs/protocol.md, "Slow components"). */
+/**
+ * A node, link or disk that is far slower than its peers (docs/dev/protocol.md, "Slow components").
+ */
 final class SlowComponentTest {
     private static final NodeId SLOW = new NodeId(1);
     private static final NodeId OTHER = new NodeId(2);

@@ -93,7 +93,7 @@ public interface Association extends HostConnections {
 
     /**
      * Like {@link #close}, after the host has ended its session of its own accord. That is evidence
-     * that it has dropped its devices (docs/protocol.md, "Stale views").
+     * that it has dropped its devices (docs/dev/protocol.md, "Stale views").
      */
     default void logOut(Runnable done) {
         close(done);

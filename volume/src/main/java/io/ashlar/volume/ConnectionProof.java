@@ -4,8 +4,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * How a front end verifies that the host has not abandoned a connection (docs/protocol.md, "Changes
- * of path"). Its functions are called on the connection's shard, and so must their callbacks be.
+ * How a front end verifies that the host has not abandoned a connection (docs/dev/protocol.md,
+ * "Changes of path"). Its functions are called on the connection's shard, and so must their
+ * callbacks be.
  */
 public sealed interface ConnectionProof {
     /** Sends a ping, and runs the given callback when the reply arrives. */

@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 
 /**
  * One transport connection of an association. It bounds the age of the bytes that arrive on it
- * (docs/protocol.md, "Tickets"). All methods and callbacks run on the shard that opened it.
+ * (docs/dev/protocol.md, "Tickets"). All methods and callbacks run on the shard that opened it.
  */
 public interface HostConnection {
     /**

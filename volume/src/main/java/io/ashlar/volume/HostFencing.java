@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Fences hosts that have lost access to a volume (docs/protocol.md, "Mappings"). Thread-safe. */
+/**
+ * Fences hosts that have lost access to a volume (docs/dev/protocol.md, "Mappings"). Thread-safe.
+ */
 public interface HostFencing {
     /**
      * Waits until no command can take effect of any host that had lost its access to the volume

@@ -12,8 +12,8 @@ import java.util.function.IntSupplier;
  * @param ticketInterval how often an owner issues a new ticket
  * @param heartbeatInterval how often a node sends its newest ticket, which is also its heartbeat,
  *     under the standard failover timers
- * @param ageMax the age bound (docs/protocol.md, "Tickets"): an older command is rejected instead
- *     of issued. Well below hosts' command timeouts
+ * @param ageMax the age bound (docs/dev/protocol.md, "Tickets"): an older command is rejected
+ *     instead of issued. Well below hosts' command timeouts
  * @param ownerSilenceMax an owner that is unreachable for this long loses its volumes, under the
  *     standard failover timers
  * @param pathSilenceMax a node that is unreachable for this long is reported as an unavailable path

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Volumes stand still while their layers change (docs/protocol.md, "Barriers"). */
+/** Volumes stand still while their layers change (docs/dev/protocol.md, "Barriers"). */
 class BarrierTest {
     private static final long MILLI = FakeWorld.MILLI;
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A write that the network delivers after its host has abandoned the path never overwrites newer
- * data (docs/protocol.md, "Changes of path" and "Paths through one node").
+ * data (docs/dev/protocol.md, "Changes of path" and "Paths through one node").
  */
 class DelayedWriteTest {
     private static final long MILLI = FakeWorld.MILLI;

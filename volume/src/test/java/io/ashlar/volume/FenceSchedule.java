@@ -19,8 +19,8 @@ import java.util.TreeMap;
 
 /**
  * One random schedule: two multipath hosts that repeat, abort and switch paths, over three nodes
- * that stop, lose streams, lag and pass ownership on. Checks F1 and F2 of docs/protocol.md at every
- * write that a placement group applies.
+ * that stop, lose streams, lag and pass ownership on. Checks F1 and F2 of docs/dev/protocol.md at
+ * every write that a placement group applies.
  */
 final class FenceSchedule {
     /** How hosts behave. */

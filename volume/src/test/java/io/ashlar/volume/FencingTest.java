@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The rules of docs/protocol.md, "Rules of volumes", one by one, each by the schedule that needs
- * it.
+ * The rules of docs/dev/protocol.md, "Rules of volumes", one by one, each by the schedule that
+ * needs it.
  */
 class FencingTest {
     private static final long MILLI = FakeWorld.MILLI;

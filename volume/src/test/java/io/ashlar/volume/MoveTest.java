@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Planned moves of a volume's owner (docs/protocol.md, "Moves"), each by the schedule it needs. */
+/**
+ * Planned moves of a volume's owner (docs/dev/protocol.md, "Moves"), each by the schedule it needs.
+ */
 class MoveTest {
     private static final long MILLI = FakeWorld.MILLI;
 

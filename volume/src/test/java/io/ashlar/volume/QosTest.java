@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Limits of what hosts may ask (docs/protocol.md, "Tickets"), on a virtual clock. */
+/** Limits of what hosts may ask (docs/dev/protocol.md, "Tickets"), on a virtual clock. */
 class QosTest {
     private static final long MILLI = FakeWorld.MILLI;
     private static final long SECOND = 1_000 * MILLI;

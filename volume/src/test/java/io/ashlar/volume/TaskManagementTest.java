@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What ends commands of all hosts, or all of one nexus (docs/protocol.md, "Aborts"), who is told,
- * and how soon. What ends one command is in {@link FencingTest}.
+ * What ends commands of all hosts, or all of one nexus (docs/dev/protocol.md, "Aborts"), who is
+ * told, and how soon. What ends one command is in {@link FencingTest}.
  */
 class TaskManagementTest {
     private static final long MILLI = FakeWorld.MILLI;

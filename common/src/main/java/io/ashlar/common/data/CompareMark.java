@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * The record that a COMPARE AND WRITE stores in its log entry, so that a retry is recognized, also
- * by the next owner and the next primary (docs/protocol.md, "Compare and write"; ADR 9).
+ * by the next owner and the next primary (docs/dev/protocol.md, "Compare and write"; ADR 9).
  *
  * @param offset of the write in the chunk, in bytes, a multiple of 512
  * @param length of the write, in bytes: one logical block

@@ -9,7 +9,7 @@ import java.lang.invoke.MethodHandle;
 
 /**
  * Linux {@code CLOCK_BOOTTIME}: monotonic, and runs through suspend, as lease clocks must
- * (docs/protocol.md, "Leases and grace"). {@code System.nanoTime} stops during suspend.
+ * (docs/dev/protocol.md, "Leases and grace"). {@code System.nanoTime} stops during suspend.
  */
 @SuppressWarnings("restricted") // a call into libc, on purpose: the JDK does not offer this clock
 public final class BootTimeClock implements Clock {

@@ -46,7 +46,7 @@ public final class UpgradeWait {
 
     /**
      * The catch-ups that can run between nodes of the previous release. A finalize during one can
-     * leave a gap in a change record (docs/protocol.md, "Change records of format version 5").
+     * leave a gap in a change record (docs/dev/protocol.md, "Change records of format version 5").
      * Upgraded nodes take part in none while they wait. The control state does not show whether a
      * node is down, so a node counts until it is recorded as {@link #ABSENT}.
      */

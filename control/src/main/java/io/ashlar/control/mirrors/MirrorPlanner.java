@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Decides one side's next step (docs/protocol.md, "Mirrors"). It changes nothing.
+ * Decides one side's next step (docs/dev/protocol.md, "Mirrors"). It changes nothing.
  *
  * <p>The peer's report must have been requested after the local state was read, and a change must
  * be conditional on that state's revision.

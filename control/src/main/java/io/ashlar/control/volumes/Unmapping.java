@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes the changes by which hosts lose access to volumes, and returns only when those hosts are
- * fenced (docs/protocol.md, "Mappings"). Blocks the calling thread.
+ * fenced (docs/dev/protocol.md, "Mappings"). Blocks the calling thread.
  */
 public record Unmapping(ControlAccess control, VolumeSnapshots snapshots, HostFencing fencing) {
     private static final Logger LOG = LoggerFactory.getLogger(Unmapping.class);

@@ -9,9 +9,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The planner and two state machines, against M1 to M7 of docs/protocol.md. Any number of workers
- * run at once, and each of their actions may be late, repeated or lost. In a third of the runs the
- * clusters start at the previous format version, and are upgraded one by one.
+ * The planner and two state machines, against M1 to M7 of docs/dev/protocol.md. Any number of
+ * workers run at once, and each of their actions may be late, repeated or lost. In a third of the
+ * runs the clusters start at the previous format version, and are upgraded one by one.
  */
 class MirrorModelTest {
     private static final int SEEDS = Integer.getInteger("mirror.seeds", 60);

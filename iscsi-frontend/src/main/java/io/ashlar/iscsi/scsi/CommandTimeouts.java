@@ -8,7 +8,7 @@ import java.util.Set;
  * Command durations for the command timeouts descriptor of REPORT SUPPORTED OPERATION CODES, SPC-4
  * section 6.35.4. A host with a shorter timeout may abort a command during a node failover. The
  * recommended timeouts exceed the lifetime of any delayed command, since an owner accepts none
- * older than 8 s (docs/protocol.md, "Tickets").
+ * older than 8 s (docs/dev/protocol.md, "Tickets").
  */
 enum CommandTimeouts {
     /** Answered by the ingress, with at most one read of the control state. */

@@ -4,7 +4,7 @@ import java.util.UUID;
 
 /**
  * Immutable contents outside the cluster, which supply the blocks that a volume's layers lack
- * (docs/protocol.md, "External bases").
+ * (docs/dev/protocol.md, "External bases").
  */
 public sealed interface ExternalBase {
     /** Its size; the volume may be larger. */

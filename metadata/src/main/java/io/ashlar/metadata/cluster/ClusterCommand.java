@@ -50,7 +50,7 @@ public sealed interface ClusterCommand extends Command {
     record NameCluster(String name) implements ClusterCommand {}
 
     /**
-     * Splits every group of a pool (docs/protocol.md, "Splits").
+     * Splits every group of a pool (docs/dev/protocol.md, "Splits").
      *
      * @param groups the new number of groups: a higher power of two
      */

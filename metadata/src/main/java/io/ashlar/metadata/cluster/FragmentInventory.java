@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The known state of the fragments on a pool's holders (docs/protocol.md, "Fragment inventory"). It
- * is empty until the first change of a coding after an upgrade has recorded it.
+ * The known state of the fragments on a pool's holders (docs/dev/protocol.md, "Fragment
+ * inventory"). It is empty until the first change of a coding after an upgrade has recorded it.
  *
  * @param round rises whenever the fragments of another device must be verified
  * @param unchecked the groups that have not verified theirs in this round

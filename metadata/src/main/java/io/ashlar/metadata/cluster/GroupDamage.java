@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The damage that a group's primary has found and could not repair (docs/protocol.md, "Recorded
+ * The damage that a group's primary has found and could not repair (docs/dev/protocol.md, "Recorded
  * damage"). Neighbouring ranges are joined to keep it small, so a range may include intact blocks.
  *
  * @param isPartial whether more volumes are affected than the record can list

@@ -9,7 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What the control state knows about its own past (docs/protocol.md, "Diverged histories").
+ * What the control state knows about its own past (docs/dev/protocol.md, "Diverged histories").
  *
  * @param segments of its {@link Timeline}
  * @param diverged nodes that have applied other commands, and keep their data; each until it

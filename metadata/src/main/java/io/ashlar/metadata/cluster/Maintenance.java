@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The reservation of a node's planned stop (docs/protocol.md, "Maintenance").
+ * The reservation of a node's planned stop (docs/dev/protocol.md, "Maintenance").
  *
  * @param beganMillis since 1970; when it began, or was last extended
  * @param hosts those that had a path to the node; the end waits for these paths

@@ -8,7 +8,7 @@ import java.util.UUID;
 
 /**
  * A member of a placement group: a process of a node with one of its devices. Another incarnation,
- * or another device, is not this member (docs/protocol.md, "Members").
+ * or another device, is not this member (docs/dev/protocol.md, "Members").
  *
  * @param bootId the host's boot when the member was configured
  */

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A pool's erasure coding (docs/protocol.md, "Fragment layouts"). Each change is a revision, to
+ * A pool's erasure coding (docs/dev/protocol.md, "Fragment layouts"). Each change is a revision, to
  * which every group's primary adapts its stripes.
  *
  * @param code empty while the pool is being decoded

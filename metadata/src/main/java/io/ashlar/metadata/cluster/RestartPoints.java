@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Where a group's log ended when a restarted member became primary (docs/protocol.md, "Kept
+ * Where a group's log ended when a restarted member became primary (docs/dev/protocol.md, "Kept
  * replicas"). A replica that has committed more proves that this member's disk was restored from an
  * earlier image.
  *

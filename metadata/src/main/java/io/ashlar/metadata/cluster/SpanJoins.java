@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Joins adjacent spans of one volume (docs/protocol.md, "Joined spans"). Two spans read the same as
- * one if the layers between them are empty, and the lower one has no data beyond its end.
+ * Joins adjacent spans of one volume (docs/dev/protocol.md, "Joined spans"). Two spans read the
+ * same as one if the layers between them are empty, and the lower one has no data beyond its end.
  *
  * <p>A <em>vacancy</em> is a {@link LayerSpan} whose layers have no data from its end on. One that
  * ends at block 0 of chunk 0 is entirely empty.

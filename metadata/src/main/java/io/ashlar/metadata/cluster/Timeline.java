@@ -3,7 +3,7 @@ package io.ashlar.metadata.cluster;
 import java.util.List;
 
 /**
- * Identifies the committed commands of the Raft log up to an index (docs/protocol.md, "Diverged
+ * Identifies the committed commands of the Raft log up to an index (docs/dev/protocol.md, "Diverged
  * histories"). Raft's terms and indexes cannot: a voter that was restored from an earlier image
  * lets another leader reuse them.
  *

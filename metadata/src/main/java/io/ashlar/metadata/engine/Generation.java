@@ -5,8 +5,8 @@ import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
- * Names the generations of a cluster (docs/protocol.md, "Generations"). A generation's id is its
- * Raft group and the cluster id of its transport, so nodes of different generations exchange
+ * Names the generations of a cluster (docs/dev/protocol.md, "Generations"). A generation's id is
+ * its Raft group and the cluster id of its transport, so nodes of different generations exchange
  * nothing. Generation 0 has the cluster's own id.
  */
 public final class Generation {

@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses a process's {@link FailoverTimers} (docs/protocol.md, "Failover timers"). A process is
- * <em>ready</em> for the fast timers if the cluster's setting and the delays that it has measured
- * allow them. It uses them while it and all peers that it hears are ready. This takes no Raft
- * entry, so it works when the fast timers themselves keep the cluster from committing one.
+ * Chooses a process's {@link FailoverTimers} (docs/dev/protocol.md, "Failover timers"). A process
+ * is <em>ready</em> for the fast timers if the cluster's setting and the delays that it has
+ * measured allow them. It uses them while it and all peers that it hears are ready. This takes no
+ * Raft entry, so it works when the fast timers themselves keep the cluster from committing one.
  *
  * <p>Safety does not depend on the choice. Thread-safe.
  */

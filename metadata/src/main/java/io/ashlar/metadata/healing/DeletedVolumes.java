@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Completes deferred deletions (docs/protocol.md, "Deferred deletion"): purges a deleted volume
+ * Completes deferred deletions (docs/dev/protocol.md, "Deferred deletion"): purges a deleted volume
  * when nothing depends on it, and flattens a clone that has many deleted ancestors, or one that
  * counts heavily against a project's quota.
  */

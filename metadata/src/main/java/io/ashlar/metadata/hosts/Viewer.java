@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /**
- * What a {@link ViewerId} may still have of the volumes that it has used (docs/protocol.md, "Stale
- * views").
+ * What a {@link ViewerId} may still have of the volumes that it has used (docs/dev/protocol.md,
+ * "Stale views").
  *
  * @param sessions those that have not logged out, the oldest first
  * @param lostIndex the log index of the newest lost session that is not listed, and so cannot be

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * This cluster's side of a consistency group that is mirrored (docs/protocol.md, "Mirrors").
+ * This cluster's side of a consistency group that is mirrored (docs/dev/protocol.md, "Mirrors").
  *
  * @param id the same on both clusters
  * @param pool in which this cluster creates the volumes that it receives

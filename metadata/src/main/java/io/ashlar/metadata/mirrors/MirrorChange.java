@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.UUID;
 
-/** What a {@link MirrorCommand.ChangeMirror} does (docs/protocol.md, "Mirrors"). */
+/** What a {@link MirrorCommand.ChangeMirror} does (docs/dev/protocol.md, "Mirrors"). */
 public sealed interface MirrorChange {
     /** A change for which the owners of all the mirror's volumes must hold I/O. */
     sealed interface BehindBarrier extends MirrorChange {}

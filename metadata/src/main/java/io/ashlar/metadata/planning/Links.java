@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The broken or slow links between live nodes, the slow and the flapping nodes, and the nodes that
- * therefore yield their primary and owner roles (docs/protocol.md, "Broken links", "Slow
+ * therefore yield their primary and owner roles (docs/dev/protocol.md, "Broken links", "Slow
  * components"). The result is a deterministic function of the links. Immutable; safety does not
  * depend on it.
  */

@@ -26,8 +26,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Decides where placement groups go (docs/protocol.md, "Placement"). Pure: its result is proposed
- * as commands and stored, never recomputed on lookup.
+ * Decides where placement groups go (docs/dev/protocol.md, "Placement"). Pure: its result is
+ * proposed as commands and stored, never recomputed on lookup.
  *
  * <p>Weighted rendezvous hashing ranks the nodes for each group; quotas, in proportion to the
  * nodes' weights as far as failure domains permit, say how many groups a node gets. So loads follow

@@ -117,8 +117,8 @@ public final class RemoteLog {
     }
 
     /**
-     * Takes this node out of the configuration (docs/protocol.md, "Rejoin"). That is committed when
-     * this returns.
+     * Takes this node out of the configuration (docs/dev/protocol.md, "Rejoin"). That is committed
+     * when this returns.
      *
      * @return the voters that remain, the leader first
      * @throws IOException if the outcome is unknown; it can be retried

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One history of a cluster: a generation, and a timeline in it (docs/protocol.md, "Stamps"). Ids
- * and epochs mean different things in two branches, so their devices are never mixed.
+ * One history of a cluster: a generation, and a timeline in it (docs/dev/protocol.md, "Stamps").
+ * Ids and epochs mean different things in two branches, so their devices are never mixed.
  */
 public record Branch(long generation, Timeline timeline) {
 

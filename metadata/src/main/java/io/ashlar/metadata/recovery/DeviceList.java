@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The closed list of a recovery's devices, and the state that it starts from (docs/protocol.md,
+ * The closed list of a recovery's devices, and the state that it starts from (docs/dev/protocol.md,
  * "Rules of recovery"). Derived from the inventories alone, so that no foreign device is opened.
  */
 final class DeviceList {

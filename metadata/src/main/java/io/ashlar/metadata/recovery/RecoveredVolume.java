@@ -25,7 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 
 /**
- * A volume's record, adjusted to the chunks that exist (docs/protocol.md, "Recovered volumes").
+ * A volume's record, adjusted to the chunks that exist (docs/dev/protocol.md, "Recovered volumes").
  *
  * @param holds what the chunks show and the state does not explain
  */

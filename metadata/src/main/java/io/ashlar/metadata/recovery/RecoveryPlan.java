@@ -61,7 +61,7 @@ public final class RecoveryPlan {
     /** The names of the volumes that lose data, each with what it loses. */
     final SortedMap<String, String> losses = new TreeMap<>();
 
-    /** The nodes with kept replicas (docs/protocol.md, "Kept replicas"). */
+    /** The nodes with kept replicas (docs/dev/protocol.md, "Kept replicas"). */
     final SortedSet<NodeId> keepingNodes = new TreeSet<>();
 
     final TreeSet<Integer> unknownPools = new TreeSet<>();

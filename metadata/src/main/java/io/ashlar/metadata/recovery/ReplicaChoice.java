@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The replicas with which a placement group continues (docs/protocol.md, "Recovered members").
+ * The replicas with which a placement group continues (docs/dev/protocol.md, "Recovered members").
  *
  * @param members with equal logs, each on another node; never empty
  * @param isInSync whether they have every acknowledged write of which the disks or the state know

@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Says to which generations a device belongs (docs/protocol.md, "Stamps"). It is stored on the
+ * Says to which generations a device belongs (docs/dev/protocol.md, "Stamps"). It is stored on the
  * device.
  *
  * @param generation the one in which the device was last used

@@ -29,7 +29,7 @@ public sealed interface SnapshotCommand extends Command {
     }
 
     /**
-     * Freezes the contents of volumes at one point in time (docs/protocol.md, "Barriers"):
+     * Freezes the contents of volumes at one point in time (docs/dev/protocol.md, "Barriers"):
      * atomically for all of them. Their owners have drained admitted I/O and hold new I/O.
      *
      * @param name of each volume's snapshot

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which node may become primary after all of a group's processes have died, if its members
- * may have acknowledged writes that were only in the page cache (docs/protocol.md, "Restart"; ADR
- * 19). A host that has rebooted since may have lost the tail of its log. One that has not has every
- * write, since none was acknowledged without it.
+ * may have acknowledged writes that were only in the page cache (docs/dev/protocol.md, "Restart";
+ * ADR 19). A host that has rebooted since may have lost the tail of its log. One that has not has
+ * every write, since none was acknowledged without it.
  */
 public final class CachedWrites {
     /** Members that must have lost their cache; the durability guarantee tolerates one. */

@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The last recovery from a lost majority (docs/protocol.md, "Generations").
+ * The last recovery from a lost majority (docs/dev/protocol.md, "Generations").
  *
  * @param generation the time of the recovery in milliseconds since 1970, and higher than that of
  *     any recovery before; 0 if there was none

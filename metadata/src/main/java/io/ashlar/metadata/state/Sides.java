@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * Which of two sites, or of two servers with a witness, continues if only the link between them
- * fails (docs/protocol.md, "Tie-break"). Safety does not depend on it.
+ * fails (docs/dev/protocol.md, "Tie-break"). Safety does not depend on it.
  *
  * @param winners the servers of the side that continues; empty if the cluster has no two sides
  * @param losers the servers of the other side

@@ -1,6 +1,6 @@
 package io.ashlar.metadata.volumes;
 
-/** The guarantee behind an acknowledged write (docs/protocol.md, "Durability"; ADR 19). */
+/** The guarantee behind an acknowledged write (docs/dev/protocol.md, "Durability"; ADR 19). */
 public enum Durability {
     /** It is on the stable storage of all replicas, and survives the loss of power everywhere. */
     SYNC,

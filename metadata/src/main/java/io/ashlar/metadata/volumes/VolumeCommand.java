@@ -126,7 +126,7 @@ public sealed interface VolumeCommand extends Command {
 
     /**
      * Deletes a volume permanently, even if it has snapshots or clones. They stay usable, and its
-     * record is kept until the last of them is gone (docs/protocol.md, "Deferred deletion").
+     * record is kept until the last of them is gone (docs/dev/protocol.md, "Deferred deletion").
      *
      * @param millis since 1970, for display
      */

@@ -20,7 +20,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The generations of a volume's contents (docs/protocol.md, "Layers"). Only the newest layer is
+ * The generations of a volume's contents (docs/dev/protocol.md, "Layers"). Only the newest layer is
  * written; a snapshot freezes it and opens the next. Nothing is copied: a read takes each block
  * from the newest layer that has it.
  *

@@ -6,7 +6,8 @@ import io.ashlar.volume.VolumeSettings;
 import io.netty.util.internal.PlatformDependent;
 
 /**
- * Derives the limits on in-flight data from the JVM's memory (docs/protocol.md, "Bounded memory").
+ * Derives the limits on in-flight data from the JVM's memory (docs/dev/protocol.md, "Bounded
+ * memory").
  */
 public final class MemoryShares {
     /** A single connection may use a third of the budget; further commands wait. */

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides in which generation, with which log and with which devices a node starts; and carries out
- * a rejoin (docs/protocol.md, "Rejoin").
+ * a rejoin (docs/dev/protocol.md, "Rejoin").
  */
 public final class ControlPlaneStart {
     /** In the rejoin marker: the node has found its Raft log to be an earlier image. */

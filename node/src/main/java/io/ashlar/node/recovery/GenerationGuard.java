@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops a node whose cluster was recovered without it (docs/protocol.md, "Generations"). It could
- * form a majority with other such nodes, and serve old data.
+ * Stops a node whose cluster was recovered without it (docs/dev/protocol.md, "Generations"). It
+ * could form a majority with other such nodes, and serve old data.
  */
 public final class GenerationGuard {
     private static final Logger LOG = LoggerFactory.getLogger(GenerationGuard.class);

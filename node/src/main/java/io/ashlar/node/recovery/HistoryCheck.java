@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares a starting node's history with that of the running nodes, before its engine takes part
- * in Raft (docs/protocol.md, "Diverged histories" and "Voters that go back in time").
+ * in Raft (docs/dev/protocol.md, "Diverged histories" and "Voters that go back in time").
  *
  * @param own that of its Raft log
  */

@@ -49,8 +49,8 @@ public record IdentifyController(
     public static final int KEEP_ALIVE_GRANULARITY_MILLIS = 1000;
 
     /**
-     * CQT. An owner issues no command that is older than 8 s (docs/protocol.md, "Tickets"), even if
-     * the controller's node is paused. The rest covers the keep-alive timer's granularity.
+     * CQT. An owner issues no command that is older than 8 s (docs/dev/protocol.md, "Tickets"),
+     * even if the controller's node is paused. The rest covers the keep-alive timer's granularity.
      */
     private static final int COMMAND_QUIESCE_MILLIS = 10_000;
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One NVMe/RDMA connection: translates between a {@link QueuePair} and its {@link QueueConnection}.
  * A capsule is stamped by the poll that returns it, and keeps that stamp while it waits
- * (docs/protocol.md, "Completion queues"). Owned by one shard.
+ * (docs/dev/protocol.md, "Completion queues"). Owned by one shard.
  */
 public final class RdmaConnection implements Transport, QueuePair.Completions {
     /** How long a closing connection waits for its last responses to be acknowledged. */

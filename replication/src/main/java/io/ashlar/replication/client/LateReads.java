@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Retries late reads at another member (docs/protocol.md, "Late reads"). Time is counted in ticks
- * of one timer, which runs only while reads are outstanding. Confined to one shard.
+ * Retries late reads at another member (docs/dev/protocol.md, "Late reads"). Time is counted in
+ * ticks of one timer, which runs only while reads are outstanding. Confined to one shard.
  */
 final class LateReads {
     private static final long TICK_NANOS = 10_000_000L;

@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Points a stale stripe map at the fragments that have replaced its own (docs/protocol.md, "Stale
- * maps"). The map alone determines which blocks are live. A successor only supplies a block of the
- * same layer, number and checksum.
+ * Points a stale stripe map at the fragments that have replaced its own (docs/dev/protocol.md,
+ * "Stale maps"). The map alone determines which blocks are live. A successor only supplies a block
+ * of the same layer, number and checksum.
  */
 public final class Successors {
     private record Block(long layer, int number, int checksum) {}

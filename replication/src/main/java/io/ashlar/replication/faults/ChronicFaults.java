@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds up the time for which each server and device has made hosts wait (docs/protocol.md, "Chronic
- * faults"). It is updated on the liveness shard; the queries are thread-safe.
+ * Adds up the time for which each server and device has made hosts wait (docs/dev/protocol.md,
+ * "Chronic faults"). It is updated on the liveness shard; the queries are thread-safe.
  */
 final class ChronicFaults {
     private static final Logger LOG = LoggerFactory.getLogger(ChronicFaults.class);

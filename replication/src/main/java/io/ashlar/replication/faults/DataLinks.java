@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects data lanes that are broken while heartbeats arrive (docs/protocol.md, "Broken data
+ * Detects data lanes that are broken while heartbeats arrive (docs/dev/protocol.md, "Broken data
  * lanes"). A probe on the data lane accompanies each heartbeat, and a receiver that misses them
  * reports that to all servers. All then send full-size probes, so that the extent of the fault is
  * known before anyone acts on it.

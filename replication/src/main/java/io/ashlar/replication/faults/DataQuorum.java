@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides which nodes continue when data links are silent (docs/protocol.md, "Broken data lanes").
- * Pure; safety does not depend on it.
+ * Decides which nodes continue when data links are silent (docs/dev/protocol.md, "Broken data
+ * lanes"). Pure; safety does not depend on it.
  *
  * @param servers those whose heartbeats arrive, and this node
  * @param holders those of them that are members of a group

@@ -22,8 +22,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The cluster's devices that have stopped making progress, as their nodes report (docs/protocol.md,
- * "Hung devices"). Safety does not depend on it.
+ * The cluster's devices that have stopped making progress, as their nodes report
+ * (docs/dev/protocol.md, "Hung devices"). Safety does not depend on it.
  *
  * @param reports by node; none is empty
  * @param shared the devices whose hold-down does not count, since too many of their class have one

@@ -17,9 +17,9 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Detects broken links: pairs of live nodes that cannot reach each other (docs/protocol.md, "Broken
- * links"). Each heartbeat lists the nodes that its sender receives nothing from. A node is live if
- * any node receives from it.
+ * Detects broken links: pairs of live nodes that cannot reach each other (docs/dev/protocol.md,
+ * "Broken links"). Each heartbeat lists the nodes that its sender receives nothing from. A node is
+ * live if any node receives from it.
  *
  * <p>Each method is one short critical section. {@link #links} may be called from any thread.
  */

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that this node lacks Raft while the cluster has it (docs/protocol.md, "Nodes without
+ * Detects that this node lacks Raft while the cluster has it (docs/dev/protocol.md, "Nodes without
  * Raft"). A node that misses its leader asks all others on the liveness lane, and a working leader
  * answers. So nothing is sent while Raft works, and no follower is affected if it fails everywhere.
  * Safety does not depend on it. Thread-safe.

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Says what a reaction to a fault may cost (docs/protocol.md, "Cost of a reaction"). Moving a role
- * is always allowed. A group does without a replica only if two others remain, and its pool's
+ * Says what a reaction to a fault may cost (docs/dev/protocol.md, "Cost of a reaction"). Moving a
+ * role is always allowed. A group does without a replica only if two others remain, and its pool's
  * minimum. Otherwise hosts wait, until the fault has lasted for ten seconds. Thread-safe.
  */
 public final class ReactionRule {

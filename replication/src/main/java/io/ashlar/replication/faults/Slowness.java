@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The slow components and hung devices (docs/protocol.md, "Slow components"). Safety does not
+ * The slow components and hung devices (docs/dev/protocol.md, "Slow components"). Safety does not
  * depend on it.
  *
  * @param overdue this node's devices that have been slow or held down for the away time

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether this node defers to the other of two {@link Sides} (docs/protocol.md,
+ * Decides whether this node defers to the other of two {@link Sides} (docs/dev/protocol.md,
  * "Tie-break"). Safety does not depend on it. Thread-safe.
  */
 public final class TieBreak {

@@ -36,8 +36,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Shows that this node's devices still have all fragments that it has acknowledged
- * (docs/protocol.md, "Fragment inventory"). A process that stops gracefully writes its incarnation
- * to each device, as a <em>seal</em>. The next process reports what it finds. Owned by one shard.
+ * (docs/dev/protocol.md, "Fragment inventory"). A process that stops gracefully writes its
+ * incarnation to each device, as a <em>seal</em>. The next process reports what it finds. Owned by
+ * one shard.
  */
 public final class Seals {
     private static final Logger LOG = LoggerFactory.getLogger(Seals.class);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Protects a replica with committed entries that its group's history lacks, because a primary's
- * disk was restored from an earlier image (docs/protocol.md, "Kept replicas"). Confined to the
+ * disk was restored from an earlier image (docs/dev/protocol.md, "Kept replicas"). Confined to the
  * group's shard.
  */
 final class KeptReplica {

@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One placement group in this process: its configuration, the highest promised epoch, and the local
- * role of primary, secondary, learner or joining node (docs/protocol.md, "Rules of placement
+ * role of primary, secondary, learner or joining node (docs/dev/protocol.md, "Rules of placement
  * groups"). Confined to one shard. {@link Takeover} and {@link Joining} ask for a role, and {@link
  * GroupMessages} delivers messages to it.
  *

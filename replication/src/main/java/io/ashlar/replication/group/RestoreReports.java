@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds and reports replicas whose disk was restored from an earlier image (docs/protocol.md,
+ * Finds and reports replicas whose disk was restored from an earlier image (docs/dev/protocol.md,
  * "Restored clusters"). Every member of the configuration with which this replica was loaded must
  * have all entries that it had committed. Confined to the group's shard.
  */

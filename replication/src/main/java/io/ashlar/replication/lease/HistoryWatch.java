@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 
 /**
  * Compares this node's history of the control state with those that its peers report
- * (docs/protocol.md, "Diverged histories"). Raft does not notice if two leaders have used one term.
- * Thread-safe.
+ * (docs/dev/protocol.md, "Diverged histories"). Raft does not notice if two leaders have used one
+ * term. Thread-safe.
  */
 public final class HistoryWatch {
     private final NodeId self;

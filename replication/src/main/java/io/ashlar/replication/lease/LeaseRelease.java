@@ -5,7 +5,7 @@ import io.ashlar.replication.PgRules;
 
 /**
  * Releases the leases of a process that stays isolated, so that its peers need not wait for the
- * grace period (docs/protocol.md, "Released leases"). Owned by the liveness shard.
+ * grace period (docs/dev/protocol.md, "Released leases"). Owned by the liveness shard.
  */
 public final class LeaseRelease {
     private static final long READ_LEASE_NANOS = FailoverTimers.STANDARD.readLeaseNanos();

@@ -21,10 +21,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This process's leases (docs/protocol.md, "Leases and grace"). Leases are per pair of processes,
- * not per group. A heartbeat reply therefore carries the index of the newest configuration that its
- * sender knew, and counts only once the receiver's view has reached that index. Replies to a
- * primary are withheld while a takeover request against it is open.
+ * This process's leases (docs/dev/protocol.md, "Leases and grace"). Leases are per pair of
+ * processes, not per group. A heartbeat reply therefore carries the index of the newest
+ * configuration that its sender knew, and counts only once the receiver's view has reached that
+ * index. Replies to a primary are withheld while a takeover request against it is open.
  *
  * <p>Used by the transport's liveness thread and by all shards. Each method is one short critical
  * section, so answering a heartbeat and starting a takeover are mutually atomic.

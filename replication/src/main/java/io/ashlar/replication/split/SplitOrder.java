@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides when a node may open a group (docs/protocol.md, "Splits"). Its event loops learn of a
+ * Decides when a node may open a group (docs/dev/protocol.md, "Splits"). Its event loops learn of a
  * split at different times. A child must wait until no replica of an ancestor has its chunks any
  * more, and no group may be opened as it was before a split once a child may be open. Thread-safe.
  */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks each node's current inbound stream. A newer stream closes the previous one on the thread
- * that delivers both, so no older message can follow (docs/protocol.md, "Streams"). A node's
+ * that delivers both, so no older message can follow (docs/dev/protocol.md, "Streams"). A node's
  * incarnation increases with each process, and an older process is rejected while a newer one is
  * connected.
  */

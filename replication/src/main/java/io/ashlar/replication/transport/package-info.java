@@ -1,6 +1,6 @@
 /**
  * The nodes' own protocol over TCP and UCX: numbered streams of checksummed frames
- * (docs/protocol.md, "Streams"), and the event loops that serve as shards.
+ * (docs/dev/protocol.md, "Streams"), and the event loops that serve as shards.
  *
  * <p>The path of a message: {@code TcpTransport.send}, {@code TransportLane}, {@code
  * OutgoingStream}, {@code SendQueue}, {@code OutgoingConnection}, a {@code Link}; at the receiver

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The messages of a catch-up (docs/protocol.md, "Learners"). Copies and the end are in {@link
+ * The messages of a catch-up (docs/dev/protocol.md, "Learners"). Copies and the end are in {@link
  * GroupMessage}.
  */
 public sealed interface CatchUpMessage extends GroupMessage {

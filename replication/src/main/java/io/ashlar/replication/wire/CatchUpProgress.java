@@ -12,8 +12,8 @@ import java.util.Optional;
 
 /**
  * How out of date each of a learner's chunks is. A catch-up visits the chunks in order, so each
- * interrupted one leaves a section that is newer than those after it (docs/protocol.md, "Progress
- * of a catch-up").
+ * interrupted one leaves a section that is newer than those after it (docs/dev/protocol.md,
+ * "Progress of a catch-up").
  *
  * @param sections in the order of their chunks, with falling sequence numbers. The chunks before
  *     the first are as current as the learner's log

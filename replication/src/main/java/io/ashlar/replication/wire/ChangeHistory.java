@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The entries that a replica's change record covers (docs/protocol.md, "Change records"). A replica
- * whose log has one of them has missed only what the record and the log list after it.
+ * The entries that a replica's change record covers (docs/dev/protocol.md, "Change records"). A
+ * replica whose log has one of them has missed only what the record and the log list after it.
  *
  * @param runs in order; they end with the first entry of the log. Empty if the record is incomplete
  * @param ranges an upper bound on the number of ranges in the record

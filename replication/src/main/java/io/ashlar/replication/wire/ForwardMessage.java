@@ -12,7 +12,7 @@ import io.netty.buffer.ByteBuf;
 
 /**
  * Avoids sending a write's data back to the member that forwarded it to the primary
- * (docs/protocol.md, "Forwarded writes").
+ * (docs/dev/protocol.md, "Forwarded writes").
  */
 public sealed interface ForwardMessage extends GroupMessage {
     /**

@@ -5,7 +5,7 @@ import io.ashlar.common.PgId;
 
 /**
  * The reconcile request of a pool that has been split. A member promises only once it has split its
- * replica as far (docs/protocol.md, "Splits").
+ * replica as far (docs/dev/protocol.md, "Splits").
  *
  * @param groupCount the pool's number of groups in the sender's term
  */

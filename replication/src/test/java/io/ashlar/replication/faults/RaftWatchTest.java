@@ -13,7 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Through which leader a takeover may be requested (docs/protocol.md, "Nodes without Raft"). */
+/**
+ * Through which leader a takeover may be requested (docs/dev/protocol.md, "Nodes without Raft").
+ */
 final class RaftWatchTest {
     private static final long POLL_NANOS = 250_000_000L;
     private static final NodeId SELF = new NodeId(1);

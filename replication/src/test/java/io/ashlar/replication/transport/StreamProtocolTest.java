@@ -73,8 +73,8 @@ class StreamProtocolTest {
     }
 
     /**
-     * Protects "Streams" of docs/protocol.md: once a stream is answered, nothing of the former may
-     * follow, not even what lies in the receiver's buffers already.
+     * Protects "Streams" of docs/dev/protocol.md: once a stream is answered, nothing of the former
+     * may follow, not even what lies in the receiver's buffers already.
      */
     @Test
     void nothingOfAnOldStreamIsDeliveredAfterTheNewOneStands() throws Exception {

@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The invariant <em>cost</em> of docs/protocol.md. A catch-up reads and copies a block at most
+ * The invariant <em>cost</em> of docs/dev/protocol.md. A catch-up reads and copies a block at most
  * once, and only if an entry above the replica's commit point has changed it. It may compare
  * instead only if the replica's node has ceased to be a target, logs have lost committed entries,
  * or an upgrade has deleted the change records. With a small budget for those, it may also compare,

@@ -1,6 +1,6 @@
 package io.ashlar.simulation.check;
 
-/** An invariant of docs/protocol.md does not hold. */
+/** An invariant of docs/dev/protocol.md does not hold. */
 public final class Violation extends AssertionError {
     private final String invariant;
 

@@ -21,7 +21,7 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** The promises of backups, mirrors and projects (docs/protocol.md, "Invariants"). */
+/** The promises of backups, mirrors and projects (docs/dev/protocol.md, "Invariants"). */
 final class ControlInvariants {
     static final String BACKUP = "C1";
     static final String MIRROR = "C2";

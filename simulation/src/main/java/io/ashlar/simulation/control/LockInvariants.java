@@ -24,7 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The promises of locks at one site (docs/protocol.md, "Invariants"). They are checked by what
+ * The promises of locks at one site (docs/dev/protocol.md, "Invariants"). They are checked by what
  * exists, and no lock or delay ends within a run.
  */
 final class LockInvariants {

@@ -302,7 +302,7 @@ public final class DirectPath implements HostPath {
         }
     }
 
-    /** See docs/protocol.md, "Completion queues". */
+    /** See docs/dev/protocol.md, "Completion queues". */
     private void poll(HostConnection open) {
         open.received(0, true);
         long stamp = open.stamp();

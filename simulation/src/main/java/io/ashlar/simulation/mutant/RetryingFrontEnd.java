@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decorates a {@link VolumeService} so that a fenced command is resubmitted instead of returned to
- * its host, which violates docs/protocol.md, "No retries for hosts".
+ * its host, which violates docs/dev/protocol.md, "No retries for hosts".
  */
 @SuppressWarnings("unchecked") // the casts follow the signatures of the intercepted methods
 final class RetryingFrontEnd {

@@ -1,4 +1,4 @@
-/** Deliberate faults, which prove that the simulation detects them: docs/simulation.md. */
+/** Deliberate faults, which prove that the simulation detects them: docs/dev/simulation.md. */
 @NullMarked
 package io.ashlar.simulation.mutant;
 

@@ -14,7 +14,7 @@ import java.util.Objects;
 
 /**
  * With all nodes up, every job, rebuild and change of a code ends, or says what the operator can
- * do: the invariant "end" of docs/protocol.md.
+ * do: the invariant "end" of docs/dev/protocol.md.
  */
 public record EndCheck(Testbed cluster) {
     private static final long BUDGET_NANOS = 300 * SimWorld.SECOND;

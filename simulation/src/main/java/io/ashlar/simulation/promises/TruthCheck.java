@@ -28,7 +28,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies the claims of health and {@code ok-to-stop}: the invariant "truth" of docs/protocol.md.
+ * Verifies the claims of health and {@code ok-to-stop}: the invariant "truth" of
+ * docs/dev/protocol.md.
  */
 public record TruthCheck(Testbed cluster, SimRandom random) {
     private static final long SAMPLE_NANOS_MAX = SimWorld.SECOND;

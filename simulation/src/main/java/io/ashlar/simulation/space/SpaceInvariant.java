@@ -31,7 +31,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Background work never fills a disk so far that hosts' writes are refused (docs/protocol.md,
+ * Background work never fills a disk so far that hosts' writes are refused (docs/dev/protocol.md,
  * "Headroom"). Each write is checked when it is submitted, so that hosts' later writes are not
  * attributed to it.
  */

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * A workload on volumes that no host uses. It writes, discards, snapshots, clones, rolls back,
  * formats, grows, shrinks, compares and deletes, one operation at a time per volume, while faults
  * are injected. An in-memory model therefore gives the expected contents of every volume and
- * snapshot (docs/protocol.md, "Layers").
+ * snapshot (docs/dev/protocol.md, "Layers").
  */
 public final class CloneWorkload {
     /** The workload's access to the cluster. */

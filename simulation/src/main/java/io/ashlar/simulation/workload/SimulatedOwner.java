@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A simplified volume owner that drives the placement groups directly: it installs its access epoch
  * in every group, then runs a few clients that read and write. Overlapping writes are serialized,
- * as real owners do (docs/protocol.md, "One write per block").
+ * as real owners do (docs/dev/protocol.md, "One write per block").
  */
 public final class SimulatedOwner {
     /**

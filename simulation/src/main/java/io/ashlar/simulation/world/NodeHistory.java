@@ -7,7 +7,7 @@ import io.ashlar.metadata.state.ControlState;
 
 /**
  * A node's durable record of the timeline that it has acted on, and the checks that a real node
- * makes with it (docs/protocol.md, "Diverged histories").
+ * makes with it (docs/dev/protocol.md, "Diverged histories").
  */
 public final class NodeHistory {
     private final SimControlLog log;

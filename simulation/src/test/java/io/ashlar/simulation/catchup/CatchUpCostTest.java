@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A catch-up reads and copies what was missed (docs/protocol.md, "Change records"). */
+/** A catch-up reads and copies what was missed (docs/dev/protocol.md, "Change records"). */
 final class CatchUpCostTest {
     private static final long SEED = 112;
     private static final int CHUNKS = 16;

@@ -17,7 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Change records stay within their device's budget (docs/protocol.md, "Budget of change records").
+ * Change records stay within their device's budget (docs/dev/protocol.md, "Budget of change
+ * records").
  */
 final class RecordBudgetTest {
     private static final long SEED = 127;

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Under format version 5, a change record may have a gap, and a replica that has caught up from it
- * has old data (docs/protocol.md, "Change records of format version 5").
+ * has old data (docs/dev/protocol.md, "Change records of format version 5").
  */
 final class RecordUpgradeTest {
     private static final long SEED = 127;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A holder with a stale view offers a later term's fragment to the deposed primary, which has no
- * map of it (docs/protocol.md, "Unused fragments").
+ * map of it (docs/dev/protocol.md, "Unused fragments").
  */
 final class StaleOfferTest {
     private static final long SEED = 71;

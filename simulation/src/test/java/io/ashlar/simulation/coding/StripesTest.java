@@ -12,7 +12,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Erasure coding under faults: the invariants E1 to E4 of docs/protocol.md, and the contents. */
+/**
+ * Erasure coding under faults: the invariants E1 to E4 of docs/dev/protocol.md, and the contents.
+ */
 final class StripesTest {
     private static final List<Scenario> SCENARIOS =
             List.of(

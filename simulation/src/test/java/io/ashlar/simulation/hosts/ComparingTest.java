@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Hosts that compare before they write, while owners die, move and lose answers (F3 of
- * docs/protocol.md). The seeds are those in which the mutants of these rules are hunted: what
+ * docs/dev/protocol.md). The seeds are those in which the mutants of these rules are hunted: what
  * catches a mutant must not catch the protocol itself.
  */
 final class ComparingTest {

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Snapshots while hosts write and owners die, move and see nothing (docs/protocol.md, "Barriers").
- * The seeds are those in which the mutants of these rules are hunted: what catches a mutant must
- * not catch the protocol itself.
+ * Snapshots while hosts write and owners die, move and see nothing (docs/dev/protocol.md,
+ * "Barriers"). The seeds are those in which the mutants of these rules are hunted: what catches a
+ * mutant must not catch the protocol itself.
  */
 final class SnapshotsTest {
     private static final int SEEDS = Integer.getInteger("sim.snapshots", 60);

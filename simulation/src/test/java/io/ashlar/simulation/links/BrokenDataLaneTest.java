@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Heartbeats pass, and data does not (docs/protocol.md, "Broken data lanes"). */
+/** Heartbeats pass, and data does not (docs/dev/protocol.md, "Broken data lanes"). */
 final class BrokenDataLaneTest {
     private static final long LONG = 30 * SECOND;
     private static final long PAUSE_MAX = 3 * SECOND;

@@ -24,7 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Two nodes do not reach each other, and all others reach both (docs/protocol.md, "Broken links").
+ * Two nodes do not reach each other, and all others reach both (docs/dev/protocol.md, "Broken
+ * links").
  */
 final class BrokenLinkTest {
     private static final long SEED = 1;

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A node is heard by all others, and hears nobody, for half a minute: an owner, a primary, and the
- * leader of the control plane (docs/protocol.md, "Isolated nodes").
+ * leader of the control plane (docs/dev/protocol.md, "Isolated nodes").
  */
 final class DeafNodeTest {
     private static final long SEED = 32;

@@ -27,7 +27,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The choice of the failover timers, and what a kill costs (docs/protocol.md, "Failover timers").
+ * The choice of the failover timers, and what a kill costs (docs/dev/protocol.md, "Failover
+ * timers").
  */
 final class FailoverTimersTest {
     private static final Options.Cluster SHAPE = new Options.Cluster(3, 1, 3, 2, 4);

@@ -40,8 +40,8 @@ import java.util.stream.Stream;
 
 /**
  * One fault and its repair, in a calm cluster with the shipped timers. The run checks how long the
- * commands of Linux hosts wait (docs/simulation.md). The seed chooses the victim, whether it is the
- * Raft leader, and when snapshots are taken.
+ * commands of Linux hosts wait (docs/dev/simulation.md). The seed chooses the victim, whether it is
+ * the Raft leader, and when snapshots are taken.
  */
 final class ProgressRun {
     static final long BOUND_NANOS = 3 * SECOND;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The progress check; docs/simulation.md has its options. */
+/** The progress check; docs/dev/simulation.md has its options. */
 class ProgressTest {
     private record Case(SingleFault fault, Shape shape, long seed) {
         @Override

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No reaction costs more than its fault (docs/protocol.md, "Faults and reactions"). */
+/** No reaction costs more than its fault (docs/dev/protocol.md, "Faults and reactions"). */
 class ReactionsTest {
     private static final long SAMPLE_NANOS = 20 * MILLI;
     private static final long HICCUP_NANOS = 1_500 * MILLI;

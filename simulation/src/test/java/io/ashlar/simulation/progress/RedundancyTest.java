@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The redundancy check; docs/simulation.md has its options. */
+/** The redundancy check; docs/dev/simulation.md has its options. */
 class RedundancyTest {
     private record Case(RepeatedFault fault, Shape shape, long seed) {
         @Override

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Background work leaves the headroom to hosts and resumes when there is space, and full disks can
- * be freed (docs/protocol.md, "Headroom").
+ * be freed (docs/dev/protocol.md, "Headroom").
  */
 @Tag("long")
 final class HeadroomTest {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A disk with a full journal refuses one write and accepts those behind it. No replica may then
- * count as complete without its data (docs/protocol.md, "No gaps").
+ * count as complete without its data (docs/dev/protocol.md, "No gaps").
  */
 @Tag("long")
 final class RefusedWriteTest {

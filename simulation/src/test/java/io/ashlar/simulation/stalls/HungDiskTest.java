@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A disk that hangs and reports no error (docs/protocol.md, "Hung devices"). */
+/** A disk that hangs and reports no error (docs/dev/protocol.md, "Hung devices"). */
 final class HungDiskTest {
     private static final long SEED = 62;
     private static final long HANGS = 40 * SECOND;

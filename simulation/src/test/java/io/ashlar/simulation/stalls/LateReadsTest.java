@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A replica stalls for a moment (docs/protocol.md, "Late reads"). */
+/** A replica stalls for a moment (docs/dev/protocol.md, "Late reads"). */
 final class LateReadsTest {
     private static final long STALL = 200 * MILLI;
     private static final long WAIT_MAX = 80 * MILLI;

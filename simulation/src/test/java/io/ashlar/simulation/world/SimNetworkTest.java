@@ -130,7 +130,7 @@ final class SimNetworkTest {
 
     @Test
     void aBrokenStreamDeliversAPrefixAndNothingAfterTheNextStands() {
-        // "Streams" of docs/protocol.md: an unknown tail is lost, nothing comes late.
+        // "Streams" of docs/dev/protocol.md: an unknown tail is lost, nothing comes late.
         int lossy = 0;
         for (long seed = 1; seed <= 200; seed++) {
             Pair pair = new Pair(seed);

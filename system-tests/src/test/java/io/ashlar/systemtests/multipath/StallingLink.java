@@ -17,7 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * A cable between a host and one portal that can stall: bytes that enter it are kept, and come out
  * late, when the host has long given up. Both ends still see an open connection meanwhile. This is
- * how a write of the past comes back (docs/protocol.md, "Rules of volumes").
+ * how a write of the past comes back (docs/dev/protocol.md, "Rules of volumes").
  */
 public final class StallingLink implements AutoCloseable {
     private static final int CHUNK_BYTES = 64 << 10;

@@ -39,7 +39,8 @@ final class OverloadIT {
 
     @Test
     void aNodeWithASmallHeapBearsMoreHostsThanItHasMemoryFor(DevCluster cluster) throws Exception {
-        // Protects "Bounded memory" of docs/protocol.md: overload never shows as a dead node, nor
+        // Protects "Bounded memory" of docs/dev/protocol.md: overload never shows as a dead node,
+        // nor
         // as wrong data.
         int lun = cluster.volume("overload", "256MiB");
         int small = cluster.owner(1, "overload");

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Short stalls of two servers' disks and processes cost no replica (docs/protocol.md, "Cost of a
- * reaction").
+ * Short stalls of two servers' disks and processes cost no replica (docs/dev/protocol.md, "Cost of
+ * a reaction").
  */
 @Tag("needs.root")
 @Tag("faults")

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Four servers, of which three have older disks than the fourth (docs/protocol.md, "Restored
+ * Four servers, of which three have older disks than the fourth (docs/dev/protocol.md, "Restored
  * clusters").
  */
 @Tag("recovery")

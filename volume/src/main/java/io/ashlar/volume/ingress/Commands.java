@@ -371,7 +371,9 @@ final class Commands {
         }
     }
 
-    /** Fails the command; only its host may retry it (docs/protocol.md, "No retries for hosts"). */
+    /**
+     * Fails the command; only its host may retry it (docs/dev/protocol.md, "No retries for hosts").
+     */
     private void onRefused(SentPart part, long accessEpoch) {
         PendingCommand command = part.command;
         command.neededEpoch = Math.max(command.neededEpoch, accessEpoch);
@@ -382,9 +384,9 @@ final class Commands {
     /**
      * Handles a part that its owner returned unadmitted, because the volume was moving. The part is
      * forwarded to the next owner with its original stamp. This is not a retry on the host's behalf
-     * (docs/protocol.md, "No retries for hosts"): only one instance exists, no owner has executed
-     * it, and the same age checks apply at the next owner. A command that is aborted meanwhile is
-     * not forwarded.
+     * (docs/dev/protocol.md, "No retries for hosts"): only one instance exists, no owner has
+     * executed it, and the same age checks apply at the next owner. A command that is aborted
+     * meanwhile is not forwarded.
      */
     void onMoved(ProcessId from, ToIngress.PartMoved answer) {
         SentPart part = sent.get(answer.part());

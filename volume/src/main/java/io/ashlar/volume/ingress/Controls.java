@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Control requests, which make an owner drop or complete commands. Each is resent to the volume's
  * current owner until a serving owner confirms it; by then, the commands of earlier owners have
- * completed (docs/protocol.md, "Access epochs"). Owned by the volume shard.
+ * completed (docs/dev/protocol.md, "Access epochs"). Owned by the volume shard.
  */
 final class Controls {
     private static final Logger LOG = LoggerFactory.getLogger(Controls.class);

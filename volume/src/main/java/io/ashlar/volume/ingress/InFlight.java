@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Enforces the limits on one ingress's in-flight data and commands (docs/protocol.md, "Bounded
+ * Enforces the limits on one ingress's in-flight data and commands (docs/dev/protocol.md, "Bounded
  * memory"). Commands whose data does not fit wait, and a volume's associations take turns. Owned by
  * its loop.
  */

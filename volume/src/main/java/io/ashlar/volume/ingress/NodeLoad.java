@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Enforces the node-wide limits on in-flight data and commands, across all ingresses
- * (docs/protocol.md, "Bounded memory"). Thread-safe.
+ * (docs/dev/protocol.md, "Bounded memory"). Thread-safe.
  */
 public final class NodeLoad {
     private final int commandsMax;

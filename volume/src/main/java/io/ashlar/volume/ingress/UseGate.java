@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a session's commands until the control state records that its host uses the volume
- * (docs/protocol.md, "Stale views"). Owned by the volume shard.
+ * (docs/dev/protocol.md, "Stale views"). Owned by the volume shard.
  */
 final class UseGate {
     private record Key(AssociationState association, VolumeId volume) {}

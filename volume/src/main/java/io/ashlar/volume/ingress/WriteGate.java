@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders the writes of a host that has several associations with this node (docs/protocol.md,
+ * Orders the writes of a host that has several associations with this node (docs/dev/protocol.md,
  * "Paths through one node"). Owners distinguish paths only by node, so the node orders them: a
  * write is forwarded when no overlapping write of another association is in flight, and the host
  * has completed a round trip on its connection since the last such write. Writes that do not

@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the bytes that a node holds for its hosts, over both protocols: the data of commands in
- * progress, and responses that are not yet written to a socket (docs/protocol.md, "Bounded
+ * progress, and responses that are not yet written to a socket (docs/dev/protocol.md, "Bounded
  * memory"). Thread-safe.
  *
  * <p>A session may hold half as much as remains free, so there is space for a new one. Switches

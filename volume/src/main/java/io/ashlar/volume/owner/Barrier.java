@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Quiesces a volume at its owner while its layers change (docs/protocol.md, "Barriers"). Owned by
- * the volume shard.
+ * Quiesces a volume at its owner while its layers change (docs/dev/protocol.md, "Barriers"). Owned
+ * by the volume shard.
  *
  * <pre>
  * DRAINING --drained--> HELD --the view shows other layers, or the change was refused--> OVER

@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
 
 /**
  * Fsyncs the placement groups of a volume's chunks, making the acknowledged writes of this owner
- * and earlier ones durable (docs/protocol.md, "Durability"). Owned by the volume shard.
+ * and earlier ones durable (docs/dev/protocol.md, "Durability"). Owned by the volume shard.
  */
 final class GroupFsync {
     private final VolumeRecord record;

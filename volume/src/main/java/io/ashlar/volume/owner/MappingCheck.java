@@ -13,8 +13,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Checks at the owner that a volume is mapped to a host (docs/protocol.md, "Mappings"). Owned by
- * the volume's shard.
+ * Checks at the owner that a volume is mapped to a host (docs/dev/protocol.md, "Mappings"). Owned
+ * by the volume's shard.
  *
  * <p>The ingress has seen a mapping, so if the owner sees none, one of the two views lags. A read
  * index decides which.

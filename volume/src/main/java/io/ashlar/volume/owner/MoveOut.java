@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A planned move of one volume, at its current owner (docs/protocol.md, "Moves"). Owned by the
+ * A planned move of one volume, at its current owner (docs/dev/protocol.md, "Moves"). Owned by the
  * volume shard.
  *
  * <pre>

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One volume at its owner, under one access epoch (docs/protocol.md, "Rules of volumes"). Owned by
- * the volume shard.
+ * One volume at its owner, under one access epoch (docs/dev/protocol.md, "Rules of volumes"). Owned
+ * by the volume shard.
  *
  * <pre>
  * INSTALLING --every group has the epoch--> SERVING --a move--> HOLDING --drained--> HANDED

@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles one volume's aborts, resets, connection and association closes, and settle requests at
- * its owner (docs/protocol.md, "Sessions" and "Aborts"). Covered parts that are not in flight are
- * dropped immediately, and the reply waits for the rest to complete. A reply that guarantees to a
- * host that a command will not take effect also requires proof that this process was still the
+ * its owner (docs/dev/protocol.md, "Sessions" and "Aborts"). Covered parts that are not in flight
+ * are dropped immediately, and the reply waits for the rest to complete. A reply that guarantees to
+ * a host that a command will not take effect also requires proof that this process was still the
  * owner afterwards.
  */
 final class OwnerControls {

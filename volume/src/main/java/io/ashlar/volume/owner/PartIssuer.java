@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Issues a volume's admitted parts to the placement groups (docs/protocol.md, "Tickets" and "One
- * write per block"). It serializes overlapping writes, rejects parts that exceed the age bound, and
- * retries those that a group could not accept.
+ * Issues a volume's admitted parts to the placement groups (docs/dev/protocol.md, "Tickets" and
+ * "One write per block"). It serializes overlapping writes, rejects parts that exceed the age
+ * bound, and retries those that a group could not accept.
  */
 final class PartIssuer {
     private static final Logger LOG = LoggerFactory.getLogger(PartIssuer.class);

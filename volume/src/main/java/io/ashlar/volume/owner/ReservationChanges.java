@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes one volume's reservation changes at its owner (docs/protocol.md, "Reservations"). Owned
- * by the volume shard.
+ * Executes one volume's reservation changes at its owner (docs/dev/protocol.md, "Reservations").
+ * Owned by the volume shard.
  *
  * <pre>
  * queued --its turn--> submitted --the view shows it--> draining --nothing forbidden is left--> answered

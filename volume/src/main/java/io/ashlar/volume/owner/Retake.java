@@ -8,8 +8,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes an owner take a volume over from itself at the next access epoch. Any command submitted
- * under the current epoch has then either been applied or never will be (docs/protocol.md, "Moves"
- * and "Barriers").
+ * under the current epoch has then either been applied or never will be (docs/dev/protocol.md,
+ * "Moves" and "Barriers").
  */
 final class Retake {
     private static final Logger LOG = LoggerFactory.getLogger(Retake.class);

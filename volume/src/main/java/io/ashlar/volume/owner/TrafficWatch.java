@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Samples the ingresses of a volume's commands, and decides whether its ownership should follow
- * them (docs/protocol.md, "Moves"). A volume moves when one other node has had a clear majority of
- * both commands and bytes for several consecutive intervals. Hosts on different nodes produce no
+ * them (docs/dev/protocol.md, "Moves"). A volume moves when one other node has had a clear majority
+ * of both commands and bytes for several consecutive intervals. Hosts on different nodes produce no
  * such majority, and a host that alternates breaks the run. A single host that spreads its commands
  * over other nodes, and sends none to the owner, has no path to the owner: the volume moves to one
  * of those nodes, which the host then prefers.

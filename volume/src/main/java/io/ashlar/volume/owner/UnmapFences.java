@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Confirms that unmapped hosts are fenced (docs/protocol.md, "Mappings"). Owned by the volume's
+ * Confirms that unmapped hosts are fenced (docs/dev/protocol.md, "Mappings"). Owned by the volume's
  * shard.
  *
  * <p>A request first waits for a read index. From then on the view includes the unmap, and {@link

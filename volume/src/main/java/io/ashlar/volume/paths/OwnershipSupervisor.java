@@ -25,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reassigns the volumes of failed owners to live nodes (docs/protocol.md, "One owner"), and those
- * of owners with broken links to better connected ones ("Broken links"). Runs on every node but
- * acts only on the Raft leader; if there are two, the compare-and-set on the access epoch decides.
- * Owned by the volume shard.
+ * Reassigns the volumes of failed owners to live nodes (docs/dev/protocol.md, "One owner"), and
+ * those of owners with broken links to better connected ones ("Broken links"). Runs on every node
+ * but acts only on the Raft leader; if there are two, the compare-and-set on the access epoch
+ * decides. Owned by the volume shard.
  */
 public final class OwnershipSupervisor {
     private static final Logger LOG = LoggerFactory.getLogger(OwnershipSupervisor.class);

@@ -14,7 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * Computes path states from this node's view and its peers' liveness (docs/protocol.md, "One
+ * Computes path states from this node's view and its peers' liveness (docs/dev/protocol.md, "One
  * owner").
  */
 public final class Paths {

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether this node accepts hosts: not before its view is current, and not while it stays
- * isolated (docs/protocol.md, "Lagging views", "Isolated nodes"). Owned by the first volume loop;
- * the queries are thread-safe.
+ * isolated (docs/dev/protocol.md, "Lagging views", "Isolated nodes"). Owned by the first volume
+ * loop; the queries are thread-safe.
  */
 public final class Readiness {
     private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);

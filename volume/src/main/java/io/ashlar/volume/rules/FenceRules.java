@@ -5,9 +5,9 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * The rules of docs/protocol.md, "Rules of volumes", each of which the simulation can switch off to
- * prove that the tests detect it. The heading is in parentheses. All are on in production. A new
- * rule needs a constant here, one condition where it is enforced, and a mutant.
+ * The rules of docs/dev/protocol.md, "Rules of volumes", each of which the simulation can switch
+ * off to prove that the tests detect it. The heading is in parentheses. All are on in production. A
+ * new rule needs a constant here, one condition where it is enforced, and a mutant.
  *
  * @param off the disabled rules
  */

@@ -98,7 +98,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's volume service: the owner of some volumes, and an ingress for all (docs/protocol.md,
+ * A node's volume service: the owner of some volumes, and an ingress for all (docs/dev/protocol.md,
  * "Rules of volumes"). It has no threads of its own. Each volume is served by one of the given
  * loops ({@link VolumeLoop}), and node-wide tasks run on the first. Front ends are called on their
  * own shards.

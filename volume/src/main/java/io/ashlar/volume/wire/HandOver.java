@@ -8,7 +8,8 @@ import java.util.List;
 
 /**
  * An owner's fence state once it has drained and stopped admitting, with which its successor
- * validates its tickets by the same rules (docs/protocol.md, "Moves"). All ticks are the sender's.
+ * validates its tickets by the same rules (docs/dev/protocol.md, "Moves"). All ticks are the
+ * sender's.
  *
  * @param servedAt tickets up to this one predate the sender's serving
  * @param resetAt tickets up to this one predate the last reset

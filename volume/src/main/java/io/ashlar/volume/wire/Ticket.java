@@ -4,7 +4,7 @@ import io.ashlar.codegen.Encoded;
 import io.ashlar.replication.PeerMessage;
 
 /**
- * The sending process's newest ticket as owner (docs/protocol.md, "Tickets"), which is also its
+ * The sending process's newest ticket as owner (docs/dev/protocol.md, "Tickets"), which is also its
  * heartbeat.
  *
  * @param tick starts at 1, and increases at least about once a second

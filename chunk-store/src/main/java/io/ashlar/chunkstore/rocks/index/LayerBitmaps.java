@@ -23,10 +23,10 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * Bitmaps of the blocks that each layer of a chunk contains (docs/protocol.md, "Layers"), so that a
- * reader finds the newest layer with a block without a lookup in each. There is one small record
- * per chunk and layer, updated in the same batch as the blocks. First layers need none, since
- * nothing is below them. A record has one bit per block, up to the last one present.
+ * Bitmaps of the blocks that each layer of a chunk contains (docs/dev/protocol.md, "Layers"), so
+ * that a reader finds the newest layer with a block without a lookup in each. There is one small
+ * record per chunk and layer, updated in the same batch as the blocks. First layers need none,
+ * since nothing is below them. A record has one bit per block, up to the last one present.
  */
 public final class LayerBitmaps {
     /** The number of bitmaps that the write thread caches. */

@@ -124,7 +124,7 @@ DEVICE_FULL:
     `ashlar node show NODE` no longer lists the device as `full`. Writes resume by themselves.
 
 DEVICE_HUNG:
-  cause: A read or write has made [no progress](protocol.md#hung-devices) for 1 s, or 5 s on an HDD.
+  cause: A read or write has made [no progress](dev/protocol.md#hung-devices) for 1 s, or 5 s on an HDD.
   effect: Primaries move off the device. Writes skip its replicas unless their placement groups need them.
   remedy: >-
     Check `dmesg`, the cable and the controller. If the disk stays hung, [take it out of
@@ -140,7 +140,7 @@ DEVICE_NEARLY_FULL:
     `ashlar node show NODE` lists the device as `ok`.
 
 DEVICE_SLOW:
-  cause: Writes to a device take [far longer](protocol.md#slow-components) than those to the others of its class.
+  cause: Writes to a device take [far longer](dev/protocol.md#slow-components) than those to the others of its class.
   effect: Primaries move off the device. Writes skip its replicas unless their placement groups need them.
   remedy: >-
     Check `dmesg`, the disk's SMART data in `ashlar node show NODE`, and whether another program uses the disk. If it
@@ -354,7 +354,7 @@ LINK_LOST:
     `ashlar node show NODE` lists a link to each other server.
 
 LINK_SLOW:
-  cause: Round trips between two nodes take [far longer](protocol.md#slow-components) than those between the others.
+  cause: Round trips between two nodes take [far longer](dev/protocol.md#slow-components) than those between the others.
   effect: Other nodes take over from one of the two as volume owners and primaries.
   remedy: Check the network between them for loss and congestion.
   confirm: The condition ends after the time at normal speed that its remedy names.
@@ -469,7 +469,7 @@ NODE_DOWN:
     `ashlar status` shows the node up, and after its catch-up 0 degraded groups.
 
 NODE_FLAPPING:
-  cause: A node has [failed again](protocol.md#flapping-nodes) soon after its return.
+  cause: A node has [failed again](dev/protocol.md#flapping-nodes) soon after its return.
   effect: >-
     The node is not chosen as a volume owner or primary. Its replicas stay out of sync unless their placement groups
     need them.
@@ -498,7 +498,7 @@ NODE_OUT_OF_TOUCH:
     `ashlar node list` shows it as `up`, not `out of touch`.
 
 NODE_SLOW:
-  cause: Round trips to a node take [far longer](protocol.md#slow-components) than those between the others.
+  cause: Round trips to a node take [far longer](dev/protocol.md#slow-components) than those between the others.
   effect: >-
     Other nodes take over as volume owners and primaries. Writes skip its replicas unless their placement groups need
     them.
@@ -617,8 +617,8 @@ REPLICAS_INCONSISTENT:
     Without a majority, as with two replicas, it has changed none, and `ashlar scrub status` lists the blocks.
   effect: >-
     A disk lost or misplaced a write, or a replica [caught up with old
-    data](protocol.md#change-records-of-format-version-5). Reads may have been wrong, and those of listed blocks still
-    may be.
+    data](dev/protocol.md#change-records-of-format-version-5). Reads may have been wrong, and those of listed blocks
+    still may be.
   remedy: >-
     Save the logs with `ashlar support-bundle`. If blocks are listed, bring back any missing replica and scrub again.
     If they stay, [restore a backup](backups.md#restore) or overwrite them. **Until then, do not drain or replace their

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Volumes with an external base (docs/protocol.md, "External bases"). */
+/** Volumes with an external base (docs/dev/protocol.md, "External bases"). */
 public final class FillRules {
     private FillRules() {}
 

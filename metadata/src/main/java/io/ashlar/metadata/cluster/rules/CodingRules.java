@@ -16,7 +16,9 @@ import io.ashlar.metadata.state.ControlState;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Commands about a pool's erasure coding and its damage (docs/protocol.md, "Fragment layouts"). */
+/**
+ * Commands about a pool's erasure coding and its damage (docs/dev/protocol.md, "Fragment layouts").
+ */
 public class CodingRules {
     public CodingRules() {}
 

@@ -22,7 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Rules for changing a placement group's configuration (docs/protocol.md, "Configurations" and
+ * Rules for changing a placement group's configuration (docs/dev/protocol.md, "Configurations" and
  * "Restart"). Each rule here keeps a replica out that could lack an acknowledged write, or a
  * process that could act on a configuration that has been superseded.
  */

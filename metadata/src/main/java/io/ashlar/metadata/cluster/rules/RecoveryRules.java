@@ -41,7 +41,7 @@ final class RecoveryRules {
 
     /**
      * Holds a pool's volumes if one of these groups has restarted only with restored disks
-     * (docs/protocol.md, "Restored clusters"). Each restart counts once, so a release lasts.
+     * (docs/dev/protocol.md, "Restored clusters"). Each restart counts once, so a release lasts.
      */
     static ControlState holdIfRestored(ControlState state, Collection<PgConfig> groups) {
         SortedMap<PgId, PgConfig> affected = new TreeMap<>();

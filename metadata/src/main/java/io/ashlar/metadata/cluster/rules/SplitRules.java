@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Splits the placement groups of a pool (docs/protocol.md, "Splits"). */
+/** Splits the placement groups of a pool (docs/dev/protocol.md, "Splits"). */
 public final class SplitRules {
     private SplitRules() {}
 

@@ -30,8 +30,8 @@ import java.util.function.Predicate;
 
 /**
  * The rule that no change exposes other contents to a view that a host may still have
- * (docs/protocol.md, "Stale views"). It compares the states before and after a command, so it holds
- * for all commands. It is idempotent, as nested commands require.
+ * (docs/dev/protocol.md, "Stale views"). It compares the states before and after a command, so it
+ * holds for all commands. It is idempotent, as nested commands require.
  */
 public final class StaleViews {
     private final ControlState before;

@@ -34,7 +34,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Commands about mirrors (docs/protocol.md, "Mirrors"). */
+/** Commands about mirrors (docs/dev/protocol.md, "Mirrors"). */
 public final class MirrorRules {
     /** The points that a destination keeps, and the acknowledged ones that a source keeps. */
     static final int POINTS_KEPT = 2;

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/** The rules by which a mirror's destination receives points (docs/protocol.md, "Mirrors"). */
+/** The rules by which a mirror's destination receives points (docs/dev/protocol.md, "Mirrors"). */
 final class MirrorTransferRules {
     private MirrorTransferRules() {}
 

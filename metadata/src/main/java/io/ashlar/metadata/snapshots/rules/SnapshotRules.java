@@ -20,8 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Commands about snapshots and clones (docs/protocol.md, "Layers" and "Barriers"). What changes the
- * layers of a volume is conditional on its access epoch, since its owner holds writes meanwhile.
+ * Commands about snapshots and clones (docs/dev/protocol.md, "Layers" and "Barriers"). What changes
+ * the layers of a volume is conditional on its access epoch, since its owner holds writes
+ * meanwhile.
  */
 public final class SnapshotRules {
 

@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Changes of reservations (docs/protocol.md, "Reservations"). Conditional on the access epoch, so
- * that an owner whose view has reached the index at which it became owner knows every reservation
- * that was ever answered, and no late command of a former owner changes them.
+ * Changes of reservations (docs/dev/protocol.md, "Reservations"). Conditional on the access epoch,
+ * so that an owner whose view has reached the index at which it became owner knows every
+ * reservation that was ever answered, and no late command of a former owner changes them.
  */
 public final class ReservationCommands {
     private ReservationCommands() {}

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Changes of spans and layers that no reader can see (docs/protocol.md, "Joined spans" and
+ * Changes of spans and layers that no reader can see (docs/dev/protocol.md, "Joined spans" and
  * "Encoding").
  */
 public final class SpanRules {

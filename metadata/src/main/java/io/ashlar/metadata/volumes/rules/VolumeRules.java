@@ -27,7 +27,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands about volumes and their ownership (docs/protocol.md, "One owner" and "Access epochs").
+ * Commands about volumes and their ownership (docs/dev/protocol.md, "One owner" and "Access
+ * epochs").
  */
 public final class VolumeRules {
     private static final byte[] IDENTITY_NAMESPACE =
@@ -216,7 +217,7 @@ public final class VolumeRules {
 
     /**
      * Only grows: requests issued under the former size stay valid, so the owner need not drain
-     * (docs/protocol.md, "Sizes"), and no data is lost.
+     * (docs/dev/protocol.md, "Sizes"), and no data is lost.
      */
     static Result grow(Step step, VolumeCommand.GrowVolume command) {
         VolumeRecord volume = step.volume(command.volume());
@@ -391,7 +392,7 @@ public final class VolumeRules {
 
     /**
      * The identity that hosts see: permanent, the same on every node, and different in every
-     * cluster (docs/protocol.md, "Identity").
+     * cluster (docs/dev/protocol.md, "Identity").
      */
     public static UUID identity(UUID clusterId, VolumeId id) {
         return UUID.nameUUIDFromBytes(

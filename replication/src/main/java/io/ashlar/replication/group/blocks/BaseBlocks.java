@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads blocks from the external bases of volumes, and stores them where the volume has none of its
- * own (docs/protocol.md, "External bases"). Owned by the group's shard.
+ * own (docs/dev/protocol.md, "External bases"). Owned by the group's shard.
  */
 public final class BaseBlocks {
     /**

@@ -17,9 +17,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which chunks a primary has written in each layer (docs/protocol.md, "Changed chunks").
- * The record is complete only for layers that were opened during its term. The oldest layers are
- * evicted first. Owned by the group's shard.
+ * Records which chunks a primary has written in each layer (docs/dev/protocol.md, "Changed
+ * chunks"). The record is complete only for layers that were opened during its term. The oldest
+ * layers are evicted first. Owned by the group's shard.
  */
 public final class ChangedChunks {
     /** About 1 MiB of heap. */

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads frozen layers at a primary, from its replica and from fragments (docs/protocol.md, "Encoded
- * reads"). Callbacks are not run after the term has ended. Owned by the group's shard.
+ * Reads frozen layers at a primary, from its replica and from fragments (docs/dev/protocol.md,
+ * "Encoded reads"). Callbacks are not run after the term has ended. Owned by the group's shard.
  */
 public final class FrozenReader {
 

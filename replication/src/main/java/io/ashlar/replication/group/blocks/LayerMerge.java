@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /**
  * Blocks of a chunk that are moved from one frozen layer to another, which no reader can tell apart
- * (docs/protocol.md, "Merged layers").
+ * (docs/dev/protocol.md, "Merged layers").
  */
 public record LayerMerge(long source, long target, BitSet blocks) {
     /**

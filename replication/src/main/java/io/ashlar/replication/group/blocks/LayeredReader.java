@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a volume's blocks at their primary, through its layers: from the newest layer, falling back
- * to older ones (docs/protocol.md, "Layers"). Older layers may be merged or freed as soon as the
- * volume stops using them, so a result is valid only if {@link #isCurrent} holds when it arrives.
- * Owned by the group's shard.
+ * to older ones (docs/dev/protocol.md, "Layers"). Older layers may be merged or freed as soon as
+ * the volume stops using them, so a result is valid only if {@link #isCurrent} holds when it
+ * arrives. Owned by the group's shard.
  */
 public final class LayeredReader {
     /**
@@ -74,7 +74,9 @@ public final class LayeredReader {
         return new Underlay(volume == null ? List.of() : volume.layers().beneath(id), bases.of(id));
     }
 
-    /** Whether what was read through this underlay is valid (docs/protocol.md, "Layered reads"). */
+    /**
+     * Whether what was read through this underlay is valid (docs/dev/protocol.md, "Layered reads").
+     */
     public boolean isCurrent(VolumeId volume, Underlay used) {
         return used.equals(underlay(volume)) || !rules.has(Rule.LAYERS_UNCHANGED);
     }

@@ -32,7 +32,7 @@ public interface PrimaryTerm {
 
     /**
      * Whether it also accepts background writes that take space permanently: all members' devices
-     * have their headroom, as last reported (docs/protocol.md, "Full devices").
+     * have their headroom, as last reported (docs/dev/protocol.md, "Full devices").
      */
     boolean hasHeadroom();
 

@@ -31,9 +31,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A primary's access to its chunks' layers and stripe maps (docs/protocol.md, "Encoded reads"). A
- * lookup sees every map that was appended before it completes. Callbacks are not run after the term
- * has ended. Owned by the group's shard.
+ * A primary's access to its chunks' layers and stripe maps (docs/dev/protocol.md, "Encoded reads").
+ * A lookup sees every map that was appended before it completes. Callbacks are not run after the
+ * term has ended. Owned by the group's shard.
  */
 public final class StripeMaps {
     private static final int CACHE_BYTES_MAX = 1 << 20;

@@ -31,10 +31,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The primary's side of catch-up (docs/protocol.md, "Learners"). A learner receives every new entry
- * and, on the same stream, copies of the ranges it is missing, each read with the range locked.
- * Once everything is durable on the learner, it is proposed as a member. Each {@link Attempt} does
- * the copying. Owned by the group's shard.
+ * The primary's side of catch-up (docs/dev/protocol.md, "Learners"). A learner receives every new
+ * entry and, on the same stream, copies of the ranges it is missing, each read with the range
+ * locked. Once everything is durable on the learner, it is proposed as a member. Each {@link
+ * Attempt} does the copying. Owned by the group's shard.
  *
  * <pre>
  *   Join ──▶ listing ──all differences known──▶ copying ──LearnDone confirmed──▶ caught up ──▶ member

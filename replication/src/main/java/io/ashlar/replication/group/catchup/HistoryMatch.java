@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a learner lacks (docs/protocol.md, "Learners"). It lacks what has changed since the last
+ * What a learner lacks (docs/dev/protocol.md, "Learners"). It lacks what has changed since the last
  * entry that it shares with the primary, or since the sequence numbers of its progress. Its own
  * entries above that entry or its commit point may be of a failed term.
  *

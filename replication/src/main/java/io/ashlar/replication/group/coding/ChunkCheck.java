@@ -27,7 +27,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies one chunk, repairs what it can, and reports the remaining damage (docs/protocol.md,
+ * Verifies one chunk, repairs what it can, and reports the remaining damage (docs/dev/protocol.md,
  * "Recorded damage"). It does not call back after the term has ended. Owned by the group's shard.
  *
  * <pre>

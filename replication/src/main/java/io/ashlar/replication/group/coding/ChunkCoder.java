@@ -34,10 +34,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One round of encoding a locked chunk (docs/protocol.md, "Encoding"). It collects the live blocks
- * of stripes that are sparse, partly unreadable or have another code, and the cold replicated
- * blocks. If they are enough, it stores them as new stripes, commits the map, and trims the
- * replicas. Otherwise it writes the stripes' blocks back to their layers, and then drops the
+ * One round of encoding a locked chunk (docs/dev/protocol.md, "Encoding"). It collects the live
+ * blocks of stripes that are sparse, partly unreadable or have another code, and the cold
+ * replicated blocks. If they are enough, it stores them as new stripes, commits the map, and trims
+ * the replicas. Otherwise it writes the stripes' blocks back to their layers, and then drops the
  * stripes. Owned by the group's shard.
  */
 final class ChunkCoder {

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the chunks in which damage was found, keeps the group's record of what is left, and checks
- * those chunks again until it is gone (docs/protocol.md, "Recorded damage"). Owned by the group's
- * shard.
+ * those chunks again until it is gone (docs/dev/protocol.md, "Recorded damage"). Owned by the
+ * group's shard.
  */
 final class DamageWatch extends Job<DamageWatch.Checks> {
     private static final long SECOND = 1_000_000_000L;

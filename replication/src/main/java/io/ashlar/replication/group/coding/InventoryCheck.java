@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies that the unverified devices have the fragments that a group's maps name, and reports
- * that (docs/protocol.md, "Fragment inventory"). The devices answer from their index. Owned by the
- * group's shard.
+ * that (docs/dev/protocol.md, "Fragment inventory"). The devices answer from their index. Owned by
+ * the group's shard.
  */
 final class InventoryCheck extends Job<InventoryCheck.Round> {
     private static final long REPORT_NANOS = 1_000_000_000L;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces a locked chunk's lost stripe map by tombstones for every block that may have been
- * encoded (docs/protocol.md, "Lost maps"). Owned by the group's shard.
+ * encoded (docs/dev/protocol.md, "Lost maps"). Owned by the group's shard.
  */
 final class LostMap {
     private static final int TOMBSTONE_BLOCKS = 1024;

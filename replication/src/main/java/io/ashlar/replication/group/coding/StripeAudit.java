@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Walks a group's stripe maps at the start of a term and for each revision of the pool's coding. It
  * counts their space, adapts them to the layout and the code, and reports when all conform
- * (docs/protocol.md, "Fragment layouts"). Owned by the group's shard.
+ * (docs/dev/protocol.md, "Fragment layouts"). Owned by the group's shard.
  */
 final class StripeAudit extends Job<StripeAudit.Walk> {
     private static final long RETRY_NANOS_MIN = 1_000_000_000L;

@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces the fragments of a locked chunk that are damaged, lost or misplaced (docs/protocol.md,
- * "Fragment layouts"). A replacement is a new fragment, copied or decoded, and the former one is
- * deleted when the map no longer names it. Owned by the group's shard.
+ * Replaces the fragments of a locked chunk that are damaged, lost or misplaced
+ * (docs/dev/protocol.md, "Fragment layouts"). A replacement is a new fragment, copied or decoded,
+ * and the former one is deleted when the map no longer names it. Owned by the group's shard.
  */
 final class StripeRepair {
     private static final Logger LOG = LoggerFactory.getLogger(StripeRepair.class);

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 
 /**
  * Looks on the devices for the stripes that have replaced a locked chunk's unreadable ones, and
- * points the map at them (docs/protocol.md, "Stale maps"). It does not call back after the term has
- * ended. Owned by the group's shard.
+ * points the map at them (docs/dev/protocol.md, "Stale maps"). It does not call back after the term
+ * has ended. Owned by the group's shard.
  */
 final class SuccessorSearch {
     private final CodingTerm term;

@@ -18,7 +18,7 @@ import java.util.function.IntConsumer;
 
 /**
  * Deletes those of a device's offered fragments that no stripe map will ever name
- * (docs/protocol.md, "Unused fragments"). Owned by the group's shard.
+ * (docs/dev/protocol.md, "Unused fragments"). Owned by the group's shard.
  */
 final class UnusedFragments extends Pass<ChunkId> {
     private final CodingTerm term;

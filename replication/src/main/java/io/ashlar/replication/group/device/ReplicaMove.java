@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Moves a member's replica to another device of its node, while it stays a member
- * (docs/protocol.md, "Moves between devices"). Confined to the group's shard.
+ * (docs/dev/protocol.md, "Moves between devices"). Confined to the group's shard.
  *
  * <pre>
  *   COPYING ──target complete──▶ PROPOSED ──newer configuration──▶ ENDED, on the device that it names

@@ -31,8 +31,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frees the unreferenced blocks of one chunk at a time, and merges its layers (docs/protocol.md,
- * "Reclaim" and "Merged layers"). Each phase is committed before the next begins:
+ * Frees the unreferenced blocks of one chunk at a time, and merges its layers
+ * (docs/dev/protocol.md, "Reclaim" and "Merged layers"). Each phase is committed before the next
+ * begins:
  *
  * <ol>
  *   <li>drop the garbage from the stripe map;

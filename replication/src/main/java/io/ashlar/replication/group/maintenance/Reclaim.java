@@ -23,9 +23,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which chunks {@link ChunkReclaim} visits (docs/protocol.md, "Reclaim"): the changed ones
- * when a volume loses a reader, all chunks of layered volumes at the start of a term, and every
- * hour those that were written, since overwrites leave garbage too. Owned by the group's shard.
+ * Decides which chunks {@link ChunkReclaim} visits (docs/dev/protocol.md, "Reclaim"): the changed
+ * ones when a volume loses a reader, all chunks of layered volumes at the start of a term, and
+ * every hour those that were written, since overwrites leave garbage too. Owned by the group's
+ * shard.
  */
 public final class Reclaim extends Job<Reclaim.Visits> {
     private static final long SCAN_INTERVAL_NANOS = 3_600_000_000_000L;

@@ -39,10 +39,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares a group's replicas piece by piece and repairs differences (docs/protocol.md, "Scrub").
- * Each piece is compared at a single point in the log: it is locked, as for a catch-up copy, and
- * all its entries are committed, so every member must have the same contents. It is unlocked once
- * the repairs are appended.
+ * Compares a group's replicas piece by piece and repairs differences (docs/dev/protocol.md,
+ * "Scrub"). Each piece is compared at a single point in the log: it is locked, as for a catch-up
+ * copy, and all its entries are committed, so every member must have the same contents. It is
+ * unlocked once the repairs are appended.
  *
  * <p>A light pass checks that every chunk exists on every member and compares one piece of each, a
  * different one each pass. A deep pass compares everything. A member that times out ends the pass,

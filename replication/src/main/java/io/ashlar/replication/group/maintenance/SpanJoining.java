@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Joins the spans of the volumes whose first chunk is in this group (docs/protocol.md, "Joined
+ * Joins the spans of the volumes whose first chunk is in this group (docs/dev/protocol.md, "Joined
  * spans"). It asks every group of the pool whether it has reclaimed the layers between them, and
  * then submits one command. It keeps no persistent state; the next primary starts over. Owned by
  * the group's shard.

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * COMPARE AND WRITE at a primary (docs/protocol.md, "Compare and write"; ADR 9). The block is
+ * COMPARE AND WRITE at a primary (docs/dev/protocol.md, "Compare and write"; ADR 9). The block is
  * locked from the comparison until the result is appended to the log. The reply waits for that
  * entry to commit, which proves that the compared data was committed and that the term was still
  * current. A miscompare also appends an entry, with the contents found. Owned by the group's shard.

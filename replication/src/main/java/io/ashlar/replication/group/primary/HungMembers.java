@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a primary does about members whose device hangs (docs/protocol.md, "Hung devices"). Owned by
- * the group's shard.
+ * What a primary does about members whose device hangs (docs/dev/protocol.md, "Hung devices").
+ * Owned by the group's shard.
  */
 final class HungMembers {
     private final GroupContext group;

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Rewrites the ranges on which members may differ: a new primary reads its own contents and appends
- * them as ordinary entries (docs/protocol.md, "Reconcile"). Owned by the group's shard.
+ * them as ordinary entries (docs/dev/protocol.md, "Reconcile"). Owned by the group's shard.
  *
  * <p>Each range holds a permit of the node's {@link ReconcileBudget} from its read until its entry
  * is committed. That cannot deadlock: reading, fetching from a member and committing need no permit

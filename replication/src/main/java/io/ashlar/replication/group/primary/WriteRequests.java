@@ -217,7 +217,7 @@ final class WriteRequests {
 
     /**
      * Trims a locked range. Where nothing is stored or visible, the trim changes nothing and is
-     * answered like a read, without a log entry (docs/protocol.md, "Discards").
+     * answered like a read, without a log entry (docs/dev/protocol.md, "Discards").
      *
      * @param isInOlderLayer whether an older layer has blocks in the range, which must be hidden
      *     because a snapshot still needs them

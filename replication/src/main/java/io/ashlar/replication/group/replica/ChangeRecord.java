@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 
 /**
  * A replica's record of the ranges whose entries have left its log, kept while another replica may
- * have to catch up (docs/protocol.md, "Change records"). The ranges are only on the device. Owned
- * by the group's shard.
+ * have to catch up (docs/dev/protocol.md, "Change records"). The ranges are only on the device.
+ * Owned by the group's shard.
  *
  * <p>Invariants:
  *

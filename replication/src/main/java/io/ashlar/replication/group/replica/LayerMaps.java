@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches which layer supplies each block of recently read chunks, so that a read of a frozen layer
- * takes one call to the device, like any other (docs/protocol.md, "Layer maps"). Owned by the
+ * takes one call to the device, like any other (docs/dev/protocol.md, "Layer maps"). Owned by the
  * group's shard.
  */
 public final class LayerMaps {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The persistent record of what a learner may be missing. It stays on the device until the learner
- * has caught up (docs/protocol.md, "Learners").
+ * has caught up (docs/dev/protocol.md, "Learners").
  *
  * @param dirty ranges that may be out of date, whatever the progress says
  * @param progress what the replica lacks of its log; null if any block may be out of date

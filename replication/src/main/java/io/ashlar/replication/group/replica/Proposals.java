@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The configuration changes that this process has proposed for a group, tracked until its view
- * includes the outcome (docs/protocol.md, "Configurations"). Owned by the group's shard.
+ * includes the outcome (docs/dev/protocol.md, "Configurations"). Owned by the group's shard.
  */
 public final class Proposals {
     private static final Logger LOG = LoggerFactory.getLogger(Proposals.class);

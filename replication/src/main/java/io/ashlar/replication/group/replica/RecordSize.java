@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The size of a {@link ChangeRecord}, and what its device's budget allows it (docs/protocol.md,
+ * The size of a {@link ChangeRecord}, and what its device's budget allows it (docs/dev/protocol.md,
  * "Budget of change records"). A repeated range takes no space, so the record is counted before it
  * is restricted. Owned by the group's shard.
  */

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a learner's copies from taking its device's headroom (docs/protocol.md, "Headroom"). Owned
- * by the group's shard.
+ * Keeps a learner's copies from taking its device's headroom (docs/dev/protocol.md, "Headroom").
+ * Owned by the group's shard.
  */
 final class CatchUpSpace {
     private static final Logger LOG = LoggerFactory.getLogger(CatchUpSpace.class);

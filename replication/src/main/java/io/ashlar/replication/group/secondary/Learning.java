@@ -45,8 +45,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A learner's side of a catch-up: it stores copies and its progress, and answers comparisons
- * (docs/protocol.md, "Learners"). Its {@link Follower} appends the entries. Owned by the group's
- * shard.
+ * (docs/dev/protocol.md, "Learners"). Its {@link Follower} appends the entries. Owned by the
+ * group's shard.
  *
  * <p>Invariants:
  *

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * How many ranges the change records of each device of a process have, and may have
- * (docs/protocol.md, "Budget of change records"). Thread-safe.
+ * (docs/dev/protocol.md, "Budget of change records"). Thread-safe.
  */
 public final class ChangeBudget {
     /** A range takes 34 bytes, and up to twice that until RocksDB has merged its repetitions. */

@@ -61,7 +61,7 @@ class ReplicaTest {
 
     /**
      * Protects a write that was acknowledged without this node, while it learned and its device had
-     * no room: a log that names it would say that it is there (docs/protocol.md, "No gaps").
+     * no room: a log that names it would say that it is there (docs/dev/protocol.md, "No gaps").
      */
     @Test
     void theLogNamesNothingThatTheDeviceRefuses() throws Exception {

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Coordinates layer changes, from any node (docs/protocol.md, "Barriers"). The owners of all
+ * Coordinates layer changes, from any node (docs/dev/protocol.md, "Barriers"). The owners of all
  * affected volumes drain and hold. One Raft command then changes the layers, conditional on the
  * access epochs at which they hold. Owned by the volume shard.
  */

@@ -5,8 +5,8 @@ import java.util.Deque;
 import java.util.function.IntSupplier;
 
 /**
- * Bounds the age of one host connection's bytes (docs/protocol.md, "Tickets"), in arrival numbers
- * of {@link TicketBook}. Owned by the connection's shard.
+ * Bounds the age of one host connection's bytes (docs/dev/protocol.md, "Tickets"), in arrival
+ * numbers of {@link TicketBook}. Owned by the connection's shard.
  *
  * <p>Bytes wait in the socket while the process is paused, and a pause can occur between a read and
  * the next statement. So a read that empties the queue is dated with a number taken <em>before</em>

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The tickets that this node holds as ingress, by owner process, each with its local arrival number
- * (docs/protocol.md, "Tickets"). Connections record arrival numbers, which are independent of
+ * (docs/dev/protocol.md, "Tickets"). Connections record arrival numbers, which are independent of
  * owners; a command's ticket is looked up once its owner is known. Thread-safe.
  */
 public final class TicketBook {

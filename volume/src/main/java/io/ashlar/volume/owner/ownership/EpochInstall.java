@@ -15,8 +15,8 @@ import java.util.function.LongConsumer;
 
 /**
  * Installs a new owner's access epoch at every placement group of the volume's pool
- * (docs/protocol.md, "Access epochs"). Each group confirms once all writes that it accepted under a
- * lower epoch have completed.
+ * (docs/dev/protocol.md, "Access epochs"). Each group confirms once all writes that it accepted
+ * under a lower epoch have completed.
  */
 public final class EpochInstall {
     private final VolumeRecord record;

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 
 /**
  * The previous owner's fence state after a planned move: its ticks, and the marks that its tickets
- * must exceed (docs/protocol.md, "Moves"). The state is final, since that owner had stopped
+ * must exceed (docs/dev/protocol.md, "Moves"). The state is final, since that owner had stopped
  * admitting and aborting. It therefore gives the decision that the previous owner would have made,
  * and the new owner uses it only until it has itself done something that the command must be newer
  * than.

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * This node's tick counter as owner, which numbers its tickets (docs/protocol.md, "Tickets").
+ * This node's tick counter as owner, which numbers its tickets (docs/dev/protocol.md, "Tickets").
  * Shared by its loops. Thread-safe.
  */
 public final class IssuedTicks {

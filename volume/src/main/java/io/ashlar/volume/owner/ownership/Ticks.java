@@ -4,8 +4,8 @@ import io.ashlar.volume.wire.HandOver;
 import java.util.List;
 
 /**
- * The ticks with which one loop's volumes mark admissions and aborts (docs/protocol.md, "Tickets").
- * A ticket above a mark was issued after the marked event. Owned by that loop.
+ * The ticks with which one loop's volumes mark admissions and aborts (docs/dev/protocol.md,
+ * "Tickets"). A ticket above a mark was issued after the marked event. Owned by that loop.
  */
 public final class Ticks {
     private final IssuedTicks issued;

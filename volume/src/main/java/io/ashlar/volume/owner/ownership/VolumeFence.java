@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An owner's fence state for all hosts of one volume, from which it decides what may be admitted
- * (docs/protocol.md, "Changes of path" and "Moves").
+ * (docs/dev/protocol.md, "Changes of path" and "Moves").
  *
  * <p><b>Tickets of two owners.</b> After a planned move, a command may be admitted on the previous
  * owner's ticket. Everything that owner did precedes everything this one does, so its tickets count

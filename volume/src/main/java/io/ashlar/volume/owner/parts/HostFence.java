@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An owner's state for one host under one access epoch: the ingress processes through which it was
  * admitted, when, and which of its parts are in flight. Decides whether a command may be admitted
- * (docs/protocol.md, "Changes of path").
+ * (docs/dev/protocol.md, "Changes of path").
  *
  * <p>An ingress is a process, not a node: commands from an earlier process on the same node count
  * as coming from another path.

@@ -8,10 +8,10 @@ import io.ashlar.volume.wire.Action;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The data that this node holds as owner (docs/protocol.md, "Bounded memory"). A write counts from
- * its arrival. A read for another node counts from when it is issued until its reply is sent; this
- * node's own ingress counts its reads itself. Shared by the loops, each of which passes only its
- * own parts. Thread-safe.
+ * The data that this node holds as owner (docs/dev/protocol.md, "Bounded memory"). A write counts
+ * from its arrival. A read for another node counts from when it is issued until its reply is sent;
+ * this node's own ingress counts its reads itself. Shared by the loops, each of which passes only
+ * its own parts. Thread-safe.
  */
 public final class OwnedBytes {
     private final long max;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Allows one write at a time per block, in admission order (docs/protocol.md, "One write per
+ * Allows one write at a time per block, in admission order (docs/dev/protocol.md, "One write per
  * block"). A write holds its range until it completes, across retries.
  */
 public final class WriteOrder {
