@@ -15,7 +15,10 @@ public final class Pacer {
     private final GroupContext group;
     private final Turn turn;
 
-    /** Ends the current pause, if that may end early. */
+    /**
+     * Cancels the timer of a {@link Pace#PERIODIC_COUNT} pause, and runs the next step at once.
+     * Null outside such a pause; no other pause can be cut short.
+     */
     private @Nullable Runnable resumption;
 
     public Pacer(GroupContext group) {
