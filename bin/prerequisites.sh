@@ -11,9 +11,9 @@ PACKAGES=(libisal2 libiscsi-bin qemu-utils qemu-block-extra fio e2fsprogs btrfs-
 # Packages that one suite needs. They are installed only for that suite, and for a test that is
 # run by name and has the package's tag.
 declare -A SUITE_PACKAGES=(
-    [lint]="npm libperl-critic-perl flake8 mypy yamllint"
+    [lint]="npm libperl-critic-perl flake8 mypy yamllint python3-yaml"
     [backup]="jq libnbd-bin"
-    [console]="chromium-driver npm"
+    [console]="chromium-driver npm python3-yaml"
     [core]="chromium-driver"
     [deploy]="rpm"
     [integrations]="libio-socket-ssl-perl libjson-perl"
@@ -26,7 +26,7 @@ MASKED_SERVICES=(prometheus)
 
 declare -A LINTER_PACKAGES=(
     [ansible-lint]=ansible-lint [javascript]=npm [perl]=libperl-critic-perl [python]="flake8 mypy"
-    [shellcheck]=shellcheck [yamllint]=yamllint
+    [shellcheck]=shellcheck [yamllint]=yamllint [manual]=python3-yaml
 )
 
 # The tags of the tests that cannot run here.

@@ -1,6 +1,7 @@
 """Markdown sources, then an mdBook project, then HTML, then an archive."""
 
 import argparse
+import importlib
 import os
 import shutil
 import subprocess
@@ -10,13 +11,28 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 from .check import problems_of
+from .length import length_problems
 from .navigation import Navigation
+from .options import keep_options_whole
+from .plain import render_plain
+from .reference import CONTRACT, Reference
 from .scripts import move_inline_scripts
+from .search import patch_search
 from .sources import Sources
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 ICON = ROOT / "console/src/main/resources/io/ashlar/console/icon.svg"
+
+
+def api_reference(is_required: bool) -> str:
+    try:
+        yaml = importlib.import_module("yaml")
+    except ImportError:
+        if is_required:
+            sys.exit("manual: the API reference needs PyYAML: apt-get install python3-yaml")
+        return "# API reference\n\nThis page needs the package python3-yaml. Nodes serve `/v1/openapi.json`.\n"
+    return Reference(yaml.safe_load((ROOT / CONTRACT).read_text(encoding="utf-8"))).text()
 
 
 def render(mdbook: str, directory: Path) -> list[str]:
@@ -43,7 +59,8 @@ def pack(site: Path, archive: Path) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser()
-    parser.add_argument("--mdbook", required=True)
+    parser.add_argument("--mdbook", required=True, help="if empty, the pages are plain text")
+    parser.add_argument("--draft", action="store_true", help="leave out the API reference if PyYAML is missing")
     parser.add_argument("--directory", type=Path, required=True)
     parser.add_argument("--archive", type=Path, required=True)
     parser.add_argument("--check", action="store_true")
@@ -53,16 +70,22 @@ def main() -> None:
     shutil.rmtree(book, ignore_errors=True)
     shutil.copytree(HERE / "book", book)
     shutil.copyfile(ICON, book / "theme/favicon.svg")
-    sources = Sources(ROOT)
+    sources = Sources(ROOT, api_reference(is_required=not arguments.draft))
     navigation = Navigation(sources)
     sources.write(book / "src")
     navigation.write(book / "src")
-    warnings = render(arguments.mdbook, book)
-    move_inline_scripts(site)
+    warnings = []
+    if arguments.mdbook:
+        warnings = render(arguments.mdbook, book)
+        move_inline_scripts(site)
+        keep_options_whole(site)
+        patch_search(site)
+    else:
+        render_plain(book / "src", site)
     pack(site, arguments.archive)
 
     if arguments.check:
-        problems = navigation.problems() + warnings + problems_of(site)
+        problems = navigation.problems() + warnings + problems_of(site) + length_problems(ROOT)
         if problems:
             sys.exit("\n".join(f"manual: {problem}" for problem in problems))
     print(f"manual: {len(sources.pages)} pages in {site}" + (" are clean" if arguments.check else ""))

@@ -5,6 +5,8 @@ import re
 import shutil
 from pathlib import Path
 
+from .reference import CONTRACT
+
 HOME = "README.md"
 TOP_PAGES = (HOME, "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md")
 IMAGES = (".png", ".svg")
@@ -19,14 +21,16 @@ HEADING_BRACE = re.compile(r"^(#{2,6} .*)\}$", re.MULTILINE)
 class Sources:
     """Paths are relative to the repository, and places to the site, whose root is the directory "docs"."""
 
-    def __init__(self, root: Path) -> None:
+    def __init__(self, root: Path, reference: str) -> None:
+        """The API reference is the page of the OpenAPI document, so links to that file also work on GitHub."""
         self._root = root
+        self._reference = reference
         files = sorted(file.relative_to(root).as_posix() for file in (root / "docs").rglob("*"))
-        self.pages = [*TOP_PAGES, *(path for path in files if path.endswith(".md"))]
+        self.pages = [*TOP_PAGES, CONTRACT, *(path for path in files if path.endswith(".md"))]
         self._images = [path for path in files if path.endswith(IMAGES)]
 
     def text(self, page: str) -> str:
-        return (self._root / page).read_text(encoding="utf-8")
+        return self._reference if page == CONTRACT else (self._root / page).read_text(encoding="utf-8")
 
     def title(self, page: str) -> str:
         heading = re.search(r"^# (.+)", self.text(page), re.MULTILINE)
@@ -39,6 +43,8 @@ class Sources:
         """A directory of pages has an index. Another file is shown as text, and another directory not at all."""
         if path == HOME:
             return "index.md"
+        if path == CONTRACT:
+            return "api-reference.md"
         if path in self.pages or path in self._images:
             return path.removeprefix("docs/")
         if self.pages_in(path):

@@ -5,9 +5,10 @@ import unittest
 from pathlib import Path
 
 from sitegen.navigation import Navigation
+from sitegen.reference import CONTRACT, INTRODUCTION
 from sitegen.sources import TOP_PAGES, Sources
 
-README = """# Ashlar
+README = f"""# Ashlar
 
 See [disks](docs/disks.md#replace).
 
@@ -20,6 +21,7 @@ See [disks](docs/disks.md#replace).
 ### Internals
 
 | design | [a](ARCHITECTURE.md), [b](docs/adr), [c](CHANGELOG.md), [d](CONTRIBUTING.md) |
+| API | [e](docs/api.md), [f]({CONTRACT}) |
 """
 
 
@@ -31,6 +33,8 @@ class SourcesTest(unittest.TestCase):
             "docs/hosts.md": "# Hosts\n[file](../deploy/a.conf) [the\nrole](../deploy) [gone](../gone)\n## GET /{host}",
             "docs/disks.md": "# Disks\n",
             "docs/adr/0001-raft.md": "# ADR 1\n[home](../../README.md#limits) [![path](../path.svg)](../hosts.md)\n",
+            CONTRACT: "openapi: 3.1.0",
+            "docs/api.md": "# API\n",
             "docs/path.svg": "<svg/>",
             "deploy/a.conf": "listen",
         }
@@ -38,7 +42,7 @@ class SourcesTest(unittest.TestCase):
             (root / path).parent.mkdir(parents=True, exist_ok=True)
             (root / path).write_text(text)
         self.book = root / "book"
-        sources = Sources(root)
+        sources = Sources(root, INTRODUCTION)
         self.navigation = Navigation(sources)
         sources.write(self.book)
         self.navigation.write(self.book)
@@ -57,6 +61,11 @@ class SourcesTest(unittest.TestCase):
             "[file](source/deploy/a.conf.txt) the\nrole (`deploy` in the source tree) [gone](../gone)",
             self.text("hosts.md"))
         self.assertEqual("listen", self.text("source/deploy/a.conf.txt"))
+
+    def test_the_reference_takes_the_place_of_the_openapi_document(self):
+        self.assertIn("[f](api-reference.md)", self.text("index.md"))
+        self.assertIn("- [API reference](api-reference.md)", self.text("SUMMARY.md"))
+        self.assertIn("[The HTTP API](api.md)", self.text("api-reference.md"))
 
     def test_a_heading_keeps_its_braces(self):
         self.assertIn("## GET /{host\\}", self.text("hosts.md"))

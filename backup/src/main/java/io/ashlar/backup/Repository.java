@@ -63,7 +63,7 @@ public final class Repository implements AutoCloseable {
         if (!store.list(SERIES).isEmpty()) {
             throw StorageException.invalid(
                     "the location has backups, but no object " + ObjectStore.MARKER,
-                    "write it as docs/backup-format.md describes, or use an empty location");
+                    "write it as docs/dev/backup-format.md describes, or use an empty location");
         }
         String marker = "Ashlar backup repository\nformat " + FORMAT + "\n" + keyLine();
         isNew = store.put(ObjectStore.MARKER, marker.getBytes(StandardCharsets.US_ASCII));

@@ -56,7 +56,7 @@ final class IscsiTestCuIT {
     /** Of which a test closes the session. */
     private static final Set<String> CLOSING_SUITES = Set.of("iSCSITMF");
 
-    /** Sits forever after an answer that RFC 7143 asks for; docs/conformance.md tells more. */
+    /** Sits forever after an answer that RFC 7143 asks for; docs/dev/conformance.md tells more. */
     private static final Set<String> HANGING = Set.of("iSCSISendTargets.Invalid");
 
     private static String program = "";

@@ -1,4 +1,4 @@
-/** The records and encodings of docs/backup-format.md. Nothing here does I/O. */
+/** The records and encodings of docs/dev/backup-format.md. Nothing here does I/O. */
 @NullMarked
 package io.ashlar.backup.format;
 

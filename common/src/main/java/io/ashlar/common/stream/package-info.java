@@ -1,6 +1,6 @@
 /**
  * The export stream: the contents of one snapshot, or its differences from another. {@code
- * docs/export-format.md} describes the format.
+ * docs/dev/stream-format.md} describes the format.
  */
 @NullMarked
 package io.ashlar.common.stream;

@@ -156,7 +156,7 @@ class SealedStreamTest {
 
     /**
      * Protects files that lie in archives, and who reads them by other means: this is version 2,
-     * made as docs/export-format.md says.
+     * made as docs/dev/stream-format.md says.
      */
     @Test
     void theFormatStaysAsItIs() throws Exception {

@@ -19,6 +19,7 @@ import org.openqa.selenium.Keys;
 @Tag("console")
 @Tag("needs.chromium-driver")
 @Tag("needs.micromamba")
+@Tag("needs.python3-yaml")
 final class ManualIT extends ConsoleFixture {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
     private static final String RESULTS = "#mdbook-searchresults";
@@ -87,6 +88,19 @@ final class ManualIT extends ConsoleFixture {
         browser.viewportScreenshot("manual-search-phone");
         browser.focused().sendKeys(Keys.ENTER);
         browser.awaitText(":target", "A reverse proxy");
+    }
+
+    /** Protects the text of a result from marks on stop words and inside other words. */
+    @Test
+    void marksOnlyWholeSignificantWords() throws Exception {
+        browser.resize(Browser.WIDTH, Browser.HEIGHT);
+        browser.open(cluster.manualUrl("disks.html?highlight=the%20disk%20is%20full"));
+        String marks =
+                "[...document.querySelectorAll('mark')].map(m => m.textContent.toLowerCase())";
+        assertThat((List<?>) browser.evaluate(marks))
+                .extracting(Object::toString)
+                .contains("disk", "disks", "full")
+                .allMatch(word -> word.startsWith("disk") || word.startsWith("full"));
     }
 
     private static void search(String words) throws InterruptedException {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Promises of docs/conformance.md that no initiator in Debian can exercise. */
+/** Promises of docs/dev/conformance.md that no initiator in Debian can exercise. */
 @ExtendWith(WithCluster.class)
 @Tag("interfaces")
 final class RawSessionsIT {

@@ -128,7 +128,9 @@ final class IscsiTestCuIT {
                     "iSCSITMF.AbortTaskSimpleAsync",
                     LUN_RESET);
 
-    /** The tests that do not pass, skipped ones included. docs/conformance.md has the reasons. */
+    /**
+     * The tests that do not pass, skipped ones included. docs/dev/conformance.md has the reasons.
+     */
     private static final Map<String, Verdict> KNOWN =
             Map.of(
                     "ExtendedCopy.Large", Verdict.SKIP,

@@ -12,16 +12,15 @@ BACKGROUND_WRITES_STOPPED:
 
 BACKUP_FAILED:
   cause: >-
-    A node cannot write its [state export](recovery.md#state-exports) to a data disk. Backups of volumes are not
-    concerned.
+    A node cannot write its [state export](recovery.md#state-exports) to a data disk. Volume backups are not
+    affected.
   effect: A recovery from this disk would start from an older control state.
   remedy: Free space on that disk, or correct the owner and mode of its directory `control-state`.
   confirm: That directory has a new file; the node retries by itself.
 
 BACKUP_LOCKS_EXPIRED:
   cause: >-
-    A repository's newest backup is older than its [object locks](backups.md#immutable-backups) last. Only a backup
-    extends them.
+    A repository's [object locks](backups.md#immutable-backups) have expired, because no backup has extended them.
   effect: Anyone with the repository's credentials can destroy its backups.
   remedy: >-
     Run `ashlar backup run POLICY --wait`. Then back up more often, or give the repository a longer `--object-lock`.
@@ -36,7 +35,7 @@ BLOCKS_LOST:
   remedy: >-
     First bring back any missing disks. Otherwise [restore a backup](backups.md#restore), or overwrite or discard the
     unreadable blocks and delete the snapshots that have them. **A range may include intact blocks,** so [find the
-    failing ones](erasure-coding.md#failures) first.
+    failing ones](erasure-coding.md#lost-data) first.
   confirm: After `ashlar scrub start --deep` has ended, `ashlar scrub status` lists no lost blocks.
 
 CA_NOT_YET_VALID:
@@ -105,7 +104,7 @@ DEVICE_FAILED:
 
 DEVICE_FOREIGN:
   cause: >-
-    A device belongs to another history than the cluster: a recovery has not surveyed it, or a voter was restored from
+    A device's data may have diverged from the cluster's: it was absent during a recovery, or a voter was restored from
     an image.
   effect: Its node does not open it. It may have newer data than the hosts see.
   remedy: >-
@@ -145,7 +144,7 @@ DEVICE_SLOW:
   remedy: >-
     Check `dmesg`, the disk's SMART data in `ashlar node show NODE`, and whether another program uses the disk. If it
     stays slow, [drain and replace it](disks.md#take-a-slow-or-hung-disk-out-of-service).
-  confirm: The condition ends after the time at normal speed that its remedy names.
+  confirm: The condition ends once the disk has been fast for the time shown in `ashlar health`.
 
 DIRECTORY_EXPOSED:
   cause: All users of a node can access its metadata directory or a data directory.
@@ -191,7 +190,7 @@ DRAIN_BLOCKED:
     Add the node, disk or space that the message asks for. Or end the drain with `ashlar node uncordon NODE` or `ashlar
     device uncordon NODE DEVICE`.
   confirm: >-
-    `ashlar node show NODE` has fewer replicas left each time.
+    `ashlar node show NODE` shows a falling number of replicas.
 
 ENCODING_BLOCKED:
   cause: A pool's code has too few failure domains with active nodes and free space, or decoding waits for free space.
@@ -215,7 +214,7 @@ FRAGMENTS_DEGRADED:
     Bring those back, or wait for the [rebuild](erasure-coding.md#failures), which needs free space and a spare failure
     domain.
   confirm: >-
-    `ashlar pool show POOL` has no groups left to adapt.
+    `ashlar pool show POOL` no longer says that groups have yet to adapt their stripes.
 
 FRAGMENTS_UNAVAILABLE:
   cause: >-
@@ -260,7 +259,7 @@ HOST_KEPT_OUT:
   effect: The host does not see the volume, although it is mapped.
   remedy: >-
     [Remove the host's old device](hosts.md#cleaning-up-a-host). A connected host sees the volume about 30 s later. If
-    the host cannot show that, as after a crash of QEMU, repeat the mapping with `--assume-detached`.
+    the cluster cannot detect the removal, as after a crash of QEMU, repeat the mapping with `--assume-detached`.
   confirm: >-
     The host finds the volume in a rescan.
 
@@ -340,7 +339,7 @@ LAYOUT_UNSAFE:
     For a pool, the message has the change, such as `ashlar pool set POOL --sites A,B`. For the voters, keep a witness
     and servers of both sites up and active; the votes then move by themselves.
   confirm: >-
-    `ashlar pool list` shows no groups that have yet to move, and `ashlar status` the voters.
+    `ashlar pool list` shows that all groups have moved, and `ashlar status` shows the expected voters.
 
 LINK_LOST:
   cause: >-
@@ -357,7 +356,7 @@ LINK_SLOW:
   cause: Round trips between two nodes take [far longer](dev/protocol.md#slow-components) than those between the others.
   effect: Other nodes take over from one of the two as volume owners and primaries.
   remedy: Check the network between them for loss and congestion.
-  confirm: The condition ends after the time at normal speed that its remedy names.
+  confirm: The condition ends once the link has been fast for the time shown in `ashlar health`.
 
 LOCK_RELEASE_REQUESTED:
   cause: Root on a node has voted to [end locks early](security.md#ending-locks-early). It cannot be muted.
@@ -380,7 +379,7 @@ METADATA_DISK_LOW:
 
 METADATA_SNAPSHOT_FAILED:
   cause: >-
-    A node's new [snapshot of the control state](limits.md#snapshots-of-the-control-state) did not decode to that state.
+    A node's new [snapshot of the control state](limits.md#snapshots-of-the-control-state) failed its verification.
     This is a bug.
   effect: Its Raft log grows, starts take longer, and its state exports may be unusable.
   remedy: Report it with `ashlar support-bundle`. Until it is fixed, keep free space in the metadata directories.
@@ -416,7 +415,7 @@ MIRROR_LAGGING:
     `ashlar mirror status` shows a lag below the RPO.
 
 MIRROR_MISMATCH:
-  cause: A verification has found that a copy differs from its source. It lasts through a promotion.
+  cause: A verification has found that a copy differs from its source. A promotion does not clear this.
   effect: A failover would give hosts wrong data.
   remedy: >-
     Run `ashlar mirror resync MIRROR` on the cluster with the copy. If that was
@@ -433,14 +432,14 @@ MIRROR_NAMES_DIFFER:
   confirm: After the next point, `ashlar volume list` has the same names on both clusters.
 
 MIRROR_NO_BACKUP:
-  cause: A mirrored volume is in a backup policy only on the cluster that is not its source.
+  cause: A mirrored volume is in a backup policy only on the destination, where the policy does not back it up.
   effect: Neither cluster backs up these volumes.
   remedy: Add it to a [policy](backups.md#policies) on the source, or take it out of the one on the destination.
   confirm: >-
     `ashlar backup status` on the source shows a backup by that policy.
 
 MIRROR_SPLIT_BRAIN:
-  cause: Neither cluster can follow the other without discarding data, as after a forced failover.
+  cause: Both clusters have writes that the other lacks, as after a forced failover.
   effect: Nothing is mirrored, and hosts may be writing on both clusters.
   remedy: >-
     Decide which cluster's data to keep, and stop the hosts of the other. On that other one, `ashlar mirror resync
@@ -503,7 +502,7 @@ NODE_SLOW:
     Other nodes take over as volume owners and primaries. Writes skip its replicas unless their placement groups need
     them.
   remedy: Check its CPU load, swapping, garbage collection and network.
-  confirm: The condition ends after the time at normal speed that its remedy names.
+  confirm: The condition ends once the node has been fast for the time shown in `ashlar health`.
 
 NODE_STALLED:
   cause: A thread of the node has made no progress for 5 s, or its view of the control state stays behind the cluster's.
@@ -587,7 +586,7 @@ PROJECT_LOCKS_UNLIMITED:
 
 QUORUM_AT_RISK:
   cause: >-
-    The working voters are a majority without a spare, or two servers lack a witness. The subject is the missing voter,
+    Exactly a majority of the voters is up, or two servers lack a witness. The subject is the missing voter,
     or else `cluster`.
   effect: If one more voter fails, quorum is lost, and with it configuration changes and failover.
   remedy: >-
@@ -614,11 +613,10 @@ RECOVERY_OPEN:
 REPLICAS_INCONSISTENT:
   cause: >-
     A scrub found replicas that differ, although their checksums are right. It has repaired them from the majority.
-    Without a majority, as with two replicas, it has changed none, and `ashlar scrub status` lists the blocks.
-  effect: >-
-    A disk lost or misplaced a write, or a replica [caught up with old
-    data](dev/protocol.md#change-records-of-format-version-5). Reads may have been wrong, and those of listed blocks
-    still may be.
+    Without a majority, as with two replicas, it has changed none, and `ashlar scrub status` lists the blocks. A disk
+    lost or misplaced a write, or a replica
+    [caught up with old data](dev/protocol.md#change-records-of-format-version-5).
+  effect: Reads may have been wrong, and those of listed blocks still may be.
   remedy: >-
     Save the logs with `ashlar support-bundle`. If blocks are listed, bring back any missing replica and scrub again.
     If they stay, [restore a backup](backups.md#restore) or overwrite them. **Until then, do not drain or replace their
@@ -792,8 +790,7 @@ VOLUME_BACKUP_LOST:
 
 VOLUME_BACKUP_OVERDUE:
   cause: >-
-    A backup is not complete one period after it was due, and at least 10 minutes. It cannot be muted under the cluster
-    lock.
+    A backup is overdue by more than its period, and by at least 10 minutes. It cannot be muted under the cluster lock.
   effect: The newest backup is older than the policy promises.
   remedy: >-
     `ashlar backup status` shows its progress or its error. If it is too slow, raise the [policy's](backups.md#policies)
@@ -813,12 +810,11 @@ VOLUME_HELD:
     `ashlar recovery show` no longer lists it, and hosts see it after a rescan.
 
 VOLUME_NOT_BACKED_UP:
-  cause: A backup policy has [lost volumes](backups.md#which-volumes), which the message names, or has none.
+  cause: A policy [no longer backs up](backups.md#which-volumes) the volumes in the message, or has no volumes left.
   effect: These volumes get no backups, and retention removes their old ones.
   remedy: >-
-    Add a volume with `ashlar backup policy set POLICY --add VOLUME`, forget one with `--remove`, or delete the
-    policy. Divide more than 256
-    volumes among several policies.
+    Add a volume with `ashlar backup policy set POLICY --add VOLUME`, drop one with `--remove`, or delete the policy.
+    Divide more than 256 volumes among several policies.
   confirm: After the next backup, `ashlar backup list REPOSITORY` shows it with those volumes.
 
 WITNESS_HAS_CA_KEY:
