@@ -960,6 +960,9 @@ paths:
       x-ashlar-handler: {call: storage.volumes.rename}
       tags: [volumes]
       summary: Rename a volume; hosts are not affected.
+      description: >-
+        A move into or out of a project fails with `in_use` while the volume is mapped to a host or
+        host group of another project than its new one.
       x-ashlar-audit: renamed volume {volume} to {name}
       x-ashlar-role: operator
       x-ashlar-projects: true
@@ -2873,6 +2876,7 @@ paths:
       x-ashlar-handler: {call: access.projects.addHost}
       tags: [projects]
       summary: Put an existing host into a project; its mappings are kept.
+      description: Fails with `in_use` while the host has a volume or a host group of another project.
       x-ashlar-audit: added host {host} to project {project}
       x-ashlar-role: admin
       x-ashlar-verbs: [project add-host]

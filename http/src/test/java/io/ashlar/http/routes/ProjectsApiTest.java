@@ -282,6 +282,80 @@ class ProjectsApiTest extends ProjectFixture {
         ok(token, "DELETE", "/v1/volumes/vm?now=true", "");
     }
 
+    /** Project acme has a volume db, which its host h sees directly or through its group g. */
+    private void mapInAcme(String mapping) throws Exception {
+        String acme = project("acme", "{}");
+        project("beta", "{}");
+        volume(acme, "db");
+        ok(acme, "POST", "/v1/hosts", "{'name':'h'}");
+        ok(acme, "POST", "/v1/host-groups", "{'name':'g'}");
+        ok(acme, "PUT", "/v1/" + mapping + "/volumes/db", "{}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "hosts/h, hosts/h, beta:db",
+        "hosts/h, hosts/h, db",
+        "host-groups/g, host-groups/acme:g, beta:db"
+    })
+    void aVolumeDoesNotLeaveAProjectThatStillHasAccess(String own, String qualified, String name)
+            throws Exception {
+        mapInAcme(own);
+        String rename = "{'name':'%s'}".formatted(name);
+
+        assertRefused(call(ROOT, "PUT", "/v1/volumes/acme:db/name", rename), 409, "project acme");
+        ok(ROOT, "DELETE", "/v1/" + qualified + "/volumes/acme:db", "");
+        ok(ROOT, "PUT", "/v1/volumes/acme:db/name", rename);
+    }
+
+    @Test
+    void aMappedSnapshotDoesNotLeaveItsProjectEither() throws Exception {
+        mapInAcme("hosts/h");
+        ok(ROOT, "DELETE", "/v1/hosts/h/volumes/acme:db", "");
+        snapshot(ROOT, "acme:db", "s");
+        ok(ROOT, "PUT", "/v1/hosts/h/volumes/acme:db@s", "{}");
+
+        assertRefused(
+                call(ROOT, "PUT", "/v1/volumes/acme:db/name", "{'name':'beta:db'}"), 409, "db@s");
+    }
+
+    @Test
+    void aRestoreDoesNotTakeMappingsIntoAnotherProject() throws Exception {
+        mapInAcme("hosts/h");
+        ok(ROOT, "DELETE", "/v1/volumes/acme:db", "");
+
+        assertRefused(
+                call(ROOT, "POST", "/v1/trash/acme:db/restore", "{'name':'beta:db'}"),
+                409,
+                "project acme");
+        ok(ROOT, "POST", "/v1/trash/acme:db/restore", "{}");
+    }
+
+    @Test
+    void aHostDoesNotTakeItsAccessIntoAnotherProject() throws Exception {
+        mapInAcme("hosts/h");
+        ok(ROOT, "POST", "/v1/host-groups", "{'name':'acme:empty'}");
+        ok(ROOT, "PUT", "/v1/host-groups/acme:empty/hosts/h", "");
+        ok(ROOT, "DELETE", "/v1/projects/acme/hosts/h", "");
+
+        assertRefused(call(ROOT, "PUT", "/v1/projects/beta/hosts/h", ""), 409, "volume acme:db");
+        ok(ROOT, "DELETE", "/v1/hosts/h/volumes/acme:db", "");
+        assertRefused(call(ROOT, "PUT", "/v1/projects/beta/hosts/h", ""), 409, "acme:empty");
+        ok(ROOT, "DELETE", "/v1/host-groups/acme:empty/hosts/h", "");
+        ok(ROOT, "PUT", "/v1/projects/beta/hosts/h", "");
+    }
+
+    @Test
+    void anAdminStillMapsAcrossProjects() throws Exception {
+        mapInAcme("hosts/h");
+        volume(ROOT, "beta:shared");
+        snapshot(ROOT, "beta:shared", "s");
+
+        ok(ROOT, "PUT", "/v1/hosts/h/volumes/beta:shared", "{}");
+        ok(ROOT, "PUT", "/v1/hosts/h/volumes/beta:shared@s", "{}");
+        ok(ROOT, "PUT", "/v1/volumes/beta:shared/name", "{'name':'beta:renamed'}");
+    }
+
     @Test
     void aProjectOpensOnlyItsOwnStreamKeys() throws Exception {
         String acme = project("acme", "{}");

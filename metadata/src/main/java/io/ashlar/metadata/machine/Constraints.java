@@ -14,6 +14,7 @@ import io.ashlar.metadata.locks.rules.LockingSchedules;
 import io.ashlar.metadata.mirrors.rules.MirrorConstraints;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.projects.rules.LockQuotas;
+import io.ashlar.metadata.projects.rules.ProjectMoves;
 import io.ashlar.metadata.projects.rules.ProjectQuotas;
 import io.ashlar.metadata.projects.rules.ProjectRules;
 import io.ashlar.metadata.projects.rules.SettingRules;
@@ -71,6 +72,9 @@ final class Constraints {
             new ProjectQuotas().check(step, command, change);
         }
         ProjectRules.checkSchedules(change);
+        if (step.isFormat6()) {
+            ProjectMoves.check(change);
+        }
         SnapshotViews.check(step, change, after);
         FillRules.check(step, after);
         MirrorConstraints.check(step, after);

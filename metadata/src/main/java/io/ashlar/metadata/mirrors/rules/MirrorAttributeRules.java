@@ -60,7 +60,7 @@ final class MirrorAttributeRules {
 
         SortedMap<VolumeId, String> names = differingNames(edit, wanted);
         if (!rename(edit, names)) {
-            // A quota or a schedule refuses a move to another project.
+            // A quota, a schedule or a mapping refuses a move to another project.
             names.entrySet()
                     .removeIf(each ->
                             !Projects.projectOf(each.getValue())
