@@ -148,10 +148,11 @@ class Cluster:
         """Map a volume and return its LUN, which is none that the host may still have a stale device for.
 
         A host sees a volume that has changed only once the cluster knows that its old device is gone, so wait for that.
+        Cinder decides whether hosts share the volume, so a second writer is confirmed.
         """
         path = _path("hosts", host, "volumes", volume)
         body = {"avoidLunReuse": True}
-        lun = int(self._request("PUT", path + "?keepOut=true", body)["lun"])
+        lun = int(self._request("PUT", path + "?keepOut=true&reduceProtection=true", body)["lun"])
         deadline = time.monotonic() + STALE_VIEW_SECONDS
         while True:
             try:

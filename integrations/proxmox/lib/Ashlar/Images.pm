@@ -193,13 +193,14 @@ sub luns ($self, $host) {
     return { map { $_->{volume} => $_->{lun} } @{ $found->{mappings} } };
 }
 
-# Returns the mapped volume and its LUN. The mapping is not exclusive: a live migration needs two.
+# Returns the mapped volume and its LUN. A live migration needs two writable mappings, so that is confirmed.
 # $is_detached says that the host has no device of the volume.
 sub map_to ($self, $host, $name, $snapshot, $is_detached) {
     my (undef, undef, $is_template) = parse_name($name);
     my %request = (avoidLunReuse => \1, readOnly => $is_template || defined $snapshot ? \1 : \0);
     my $path    = route('hosts', $host, 'volumes', $self->volume_name($name, $snapshot));
-    $self->{api}->change('PUT', $path . ($is_detached ? '?assumeDetached=true' : q{}), \%request);
+    my $query   = '?reduceProtection=true' . ($is_detached ? '&assumeDetached=true' : q{});
+    $self->{api}->change('PUT', $path . $query, \%request);
     my $volume  = $self->get($name, $snapshot);
     my $mapping = first { $_->{host} eq $host } @{ $volume->{mappings} };
     die "$name was unmapped during its activation; try again\n" if !$mapping;

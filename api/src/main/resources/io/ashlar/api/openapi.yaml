@@ -2431,7 +2431,9 @@ paths:
       summary: Map a volume to a host.
       description: >-
         Here and for groups and every host, `VOLUME@SNAPSHOT` maps a snapshot, read-only. A repeat
-        succeeds if `readOnly` and `exclusive` are the same, and fails with exists otherwise.
+        succeeds if `readOnly` and `exclusive` are the same, and fails with exists otherwise. A
+        writable mapping needs `reduceProtection` while another host that has written to the volume
+        may still have it mounted.
       x-ashlar-audit: mapped volume {volume} to host {host}
       x-ashlar-role: operator
       x-ashlar-projects: true

@@ -573,7 +573,7 @@ public final class VolumeCommand {
             description =
                     "Map a volume or a snapshot to a host, to a host group, or to every host.")
     void map(
-            @Mixin Connection connection,
+            @Mixin ConfirmingConnection connection,
             @Parameters(
                             paramLabel = "NAME",
                             description = "The volume, or VOLUME@SNAPSHOT, which is read-only.")
@@ -601,9 +601,11 @@ public final class VolumeCommand {
             @Mixin MappingOptions options,
             @Mixin StaleViewOption staleViews) {
         var target = MappingTarget.of(connection, host, group, anyHost);
-        JsonNode mapping =
-                connection.send(staleViews.applyTo(target.map(name, options.request(lun)))).json();
-        connection.print(mapping, () -> target.sees(name, mapping) + "\n");
+        Call<?> call = staleViews.applyTo(target.map(name, options.request(lun)));
+        if (connection.proceeds(Action.of("map " + name + " to " + target).askingIf(false), call)) {
+            JsonNode mapping = connection.send(call).json();
+            connection.print(mapping, () -> target.sees(name, mapping) + "\n");
+        }
     }
 
     @Command(

@@ -6,6 +6,11 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupRepository;
 import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.hosts.HostView;
+import io.ashlar.metadata.hosts.MappingBook;
+import io.ashlar.metadata.hosts.MappingTarget;
+import io.ashlar.metadata.hosts.ViewerId;
+import io.ashlar.metadata.hosts.rules.MappingRules;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.locks.rules.LockingSchedules;
@@ -14,6 +19,7 @@ import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.HostAccess;
 import io.ashlar.metadata.state.Topology;
 import io.ashlar.metadata.volumes.SnapshotRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -22,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +77,7 @@ final class Reductions {
         after.pools().values().forEach(this::ofPool);
         after.jobs().all().tailMap(before.jobs().nextId()).values().forEach(this::ofNewJob);
         change.presentVolumes().forEach(this::ofSnapshots);
+        change.remapped().forEach(this::ofMappings);
         shorter(
                 "keep deleted volumes in the trash",
                 before.settings().trash().toSeconds(),
@@ -310,6 +318,41 @@ final class Reductions {
                                 + snapshot.name());
             }
         }
+    }
+
+    /** Two hosts that mount an ordinary file system destroy it. */
+    private void ofMappings(VolumeId volume) {
+        String writer = writerOf(volume);
+        if (writer == null) {
+            return;
+        }
+        SortedSet<MappingTarget> added = MappingRules.targetsOf(after, volume);
+        added.removeAll(MappingRules.targetsOf(before, volume));
+        if (added.stream()
+                .anyMatch(each -> !after.mappingBook().modeOf(volume, each).isReadOnly())) {
+            String project = ProjectContext.project();
+            boolean isVisible =
+                    project.isEmpty() || before.projects().ofHost(writer).equals(project);
+            found.add(
+                    "let more hosts write to volume %s, which %s may still have mounted"
+                            .formatted(
+                                    shown(before.volume(volume).name()),
+                                    isVisible ? "host " + writer : "a host outside the project"));
+        }
+    }
+
+    /** A host that has written to a volume, has not dropped its view, and may still write. */
+    private @Nullable String writerOf(VolumeId volume) {
+        MappingBook book = before.mappingBook();
+        for (ViewerId id : book.viewersOf(volume)) {
+            if (book.viewer(id).views().get(volume) instanceof HostView view
+                    && view.isWriter()
+                    && !view.isCutOff()
+                    && !HostAccess.isReadOnly(before, id.initiator(), volume)) {
+                return before.knownName(id.initiator());
+            }
+        }
+        return null;
     }
 
     /** The deletion of a volume has its own confirmation. */

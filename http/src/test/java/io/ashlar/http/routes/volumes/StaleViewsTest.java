@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.control.checks.conditions.HealthCode;
+import io.ashlar.http.contract.Json;
 import io.ashlar.http.routes.ApiFixture;
 import io.ashlar.metadata.hosts.ViewerId;
 import io.ashlar.testsupport.ReportedHost;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** No request exposes other contents to a view that a host may still have, without the flag. */
 class StaleViewsTest extends ApiFixture {
@@ -23,6 +25,7 @@ class StaleViewsTest extends ApiFixture {
     private static final String NQN = "nqn.2027-01.test:a";
     private static final String MAPPING = "hosts/" + HOST + "/volumes/db";
     private static final String ROLLBACK = "volumes/db/snapshots/monday/rollback";
+    private static final String CONFIRMED = "reduceProtection=true";
 
     private final ReportedHost host = ReportedHost.ofIscsi(metadata, HOST);
     private final ReportedHost standby = ReportedHost.ofIscsi(metadata, STANDBY);
@@ -35,7 +38,7 @@ class StaleViewsTest extends ApiFixture {
         succeed("PUT", "hosts/" + HOST + "/nqns/" + NQN, "");
         succeed("POST", "volumes", "{'name': 'db', 'size': '1MiB'}");
         succeed("POST", "snapshots", "{'name': 'monday', 'volumes': ['db']}");
-        succeed("PUT", MAPPING, "{}");
+        map("{}");
     }
 
     private ReportedHost qemu(String isid) {
@@ -55,8 +58,16 @@ class StaleViewsTest extends ApiFixture {
         return failure;
     }
 
+    /** Confirms a second writer, which {@link SecondWriterTest} covers. */
+    private JsonNode map(String body) {
+        var response = query("PUT", "/v1/" + MAPPING, CONFIRMED, body.replace('\'', '"'));
+        assertThat(response.status()).isEqualTo(200);
+        return Json.MAPPER.readTree(response.body());
+    }
+
     private void succeedWith(String parameter, String method, String path, String body) {
-        var response = query(method, "/v1/" + path, parameter + "=true", body.replace('\'', '"'));
+        String parameters = parameter + "=true&" + CONFIRMED;
+        var response = query(method, "/v1/" + path, parameters, body.replace('\'', '"'));
         assertThat(response.status()).isBetween(200, 204);
     }
 
@@ -87,7 +98,7 @@ class StaleViewsTest extends ApiFixture {
         succeed("PUT", "hosts/" + STANDBY + "/volumes/db", "{}");
         standby.reads(2, "db");
 
-        assertThat(succeed("PUT", MAPPING, "{}").path("lun").asInt()).isZero();
+        assertThat(map("{}").path("lun").asInt()).isZero();
         assertThat(host.sees("db")).isTrue();
     }
 
@@ -137,7 +148,7 @@ class StaleViewsTest extends ApiFixture {
         host.isQuiet(2, "db");
         succeed("POST", "volumes", "{'name': 'other', 'size': '1MiB'}");
         refused("PUT", "hosts/" + HOST + "/volumes/other", "{'lun': 0}");
-        assertThat(succeed("PUT", MAPPING, "{}").path("lun").asInt()).isZero();
+        assertThat(map("{}").path("lun").asInt()).isZero();
     }
 
     @Test
@@ -152,7 +163,7 @@ class StaleViewsTest extends ApiFixture {
 
         nvme.session(2, OPENED);
         nvme.isQuiet(2, "db");
-        succeed("PUT", MAPPING, "{}");
+        map("{}");
     }
 
     @Test
@@ -297,7 +308,7 @@ class StaleViewsTest extends ApiFixture {
     void aReadOnlyMappingDoesNotHideTheWritesOfOthers() {
         host.writes(1, "db");
         succeed("DELETE", MAPPING, "");
-        succeed("PUT", MAPPING, "{'readOnly': true}");
+        map("{'readOnly': true}");
         standbyWrites();
         host.reads(2, "db");
         assertThat(host.sees("db")).isTrue();

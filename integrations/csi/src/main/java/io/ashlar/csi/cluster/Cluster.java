@@ -250,12 +250,14 @@ public final class Cluster {
 
     /**
      * Returns the LUN, which is none that the host has lost recently. After a forced detach, the
-     * host sees the volume only once it has removed its old device, which staging does first.
+     * host sees the volume only once it has removed its old device, which staging does first. The
+     * access mode decides whether hosts share the volume, so a second writer is confirmed.
      */
     public int map(UUID volume, String host, boolean isReadOnly, boolean isExclusive) {
         var request =
                 new Schemas.MapVolume(null, isReadOnly, isExclusive, /* avoidLunReuse= */ true);
-        return api.call(Api.mapVolume(host, id(volume), request).keepOut()).lun();
+        return api.call(Api.mapVolume(host, id(volume), request).keepOut().reducingProtection())
+                .lun();
     }
 
     /**
