@@ -27,7 +27,7 @@ info:
     of this document increases; ignore unknown fields. Changes with unknown fields or query
     parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
     body.
-  version: 1.18.0
+  version: 1.19.0
   x-ashlar-release: 0.7.0
   license:
     name: Apache License 2.0
@@ -898,7 +898,7 @@ paths:
         '200': {description: The volume, content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
         default: {$ref: '#/components/responses/Failure'}
     patch:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/AssumeDetached'}]
       operationId: resizeVolume
       tags: [volumes]
       summary: Grow a volume online or, on request, shrink it if it has no data beyond the new end.

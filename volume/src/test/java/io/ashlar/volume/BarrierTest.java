@@ -182,13 +182,14 @@ class BarrierTest {
                 .change(
                         List.of(volume),
                         held ->
-                                new VolumeCommand.ShrinkVolume(
-                                        volume,
-                                        held.getOrDefault(volume, 0L),
-                                        present,
-                                        bytes,
-                                        "",
-                                        0),
+                                FakeLog.assumingDetached(
+                                        new VolumeCommand.ShrinkVolume(
+                                                volume,
+                                                held.getOrDefault(volume, 0L),
+                                                present,
+                                                bytes,
+                                                "",
+                                                0)),
                         Runnable::run,
                         outcomes::add);
     }

@@ -250,7 +250,7 @@ public final class VolumeCommand {
     @Command(
             name = "resize",
             description = {
-                "Grow a volume, or shrink it with --shrink, without interrupting I/O.",
+                "Grow a volume without interrupting I/O, or shrink it with --shrink.",
                 "Hosts are notified, and see the new size when they rescan their paths. A volume"
                         + " that has data beyond the new end is left unchanged."
             })
@@ -266,15 +266,16 @@ public final class VolumeCommand {
             @Option(
                             names = "--shrink",
                             description =
-                                    "Allow a smaller size. Shrink the file system and partitions"
-                                            + " first.")
+                                    "Allow a smaller size. Shrink the file system and partitions, and"
+                                            + " detach the volume first.")
                     boolean shrink,
             @Option(
                             names = "--discard-data",
                             description =
                                     "With --shrink: do not check for data beyond the new end; it"
                                             + " is lost, except in snapshots.")
-                    boolean discardData) {
+                    boolean discardData,
+            @Mixin StaleViewOption staleViews) {
         if (discardData && !shrink) {
             throw connection.usage("--discard-data requires --shrink");
         }
@@ -289,7 +290,7 @@ public final class VolumeCommand {
                         + (discardData ? ", and discard its data beyond that size" : "");
         connection.change(
                 Action.of(what).deletingIf(discardData).askingIf(shrink),
-                Api.resizeVolume(name, request),
+                staleViews.applyTo(Api.resizeVolume(name, request)),
                 volume -> resized(name, volume.bytes()));
     }
 

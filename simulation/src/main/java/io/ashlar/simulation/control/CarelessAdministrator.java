@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Maps, regroups, fences, rolls back and deletes at random, without regard for what hosts are
- * doing. Its methods block.
+ * Maps, regroups, fences, rolls back, shrinks and deletes at random, without regard for what hosts
+ * are doing. Its methods block.
  */
 final class CarelessAdministrator {
     private static final List<String> VOLUMES = List.of("a", "b", "c");
@@ -133,7 +133,7 @@ final class CarelessAdministrator {
                                             volume, new Schemas.RestoreVolume(null)));
         }
         boolean isFinal = random.chance(0.5);
-        return switch (random.nextInt(24)) {
+        return switch (random.nextInt(25)) {
             case 0, 1, 2, 3 ->
                     new Request("map", api -> api.storage.hosts.map(host, volume, mapping));
             case 4, 5, 6, 7 -> new Request("unmap", api -> api.storage.hosts.unmap(host, volume));
@@ -157,8 +157,16 @@ final class CarelessAdministrator {
                     new Request(
                             "delete",
                             api -> api.storage.volumes.delete(volume, false, isFinal, false));
+            case 22 -> shrink(volume);
             default -> rollBackOrSnapshot(volume);
         };
+    }
+
+    private Request shrink(String volume) {
+        long bytes = site.state().volumeNamed(volume).orElseThrow().bytes();
+        var smaller = new Schemas.ResizeVolume(null, Math.max(4096, bytes - 4096), true, true);
+        return new Request(
+                "shrink", api -> api.storage.resizes.resize(volume, smaller, () -> false));
     }
 
     private Request rollBackOrSnapshot(String volume) {

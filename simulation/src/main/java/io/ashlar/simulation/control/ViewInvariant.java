@@ -103,9 +103,12 @@ final class ViewInvariant {
                 device.period++;
             }
             if (former.volumes().get(device.volume) instanceof VolumeRecord before
-                    && next.volumes().get(device.volume) instanceof VolumeRecord after
-                    && after.layers().since() > before.layer()) {
-                device.change = "was rolled back at index " + next.index();
+                    && next.volumes().get(device.volume) instanceof VolumeRecord after) {
+                if (after.bytes() < before.bytes()) {
+                    device.change = "was shrunk at index " + next.index();
+                } else if (after.layers().since() > before.layer()) {
+                    device.change = "was rolled back at index " + next.index();
+                }
             }
         }
     }

@@ -48,7 +48,8 @@ final class ViewRunTest {
                 "views: %d writes checked, %d of them after a return; refused: %s%n",
                 writes, writesAfterReturn, refused);
         assertThat(writesAfterReturn).isPositive();
-        assertThat(refused).contains("map", "join", "roll back", "unfence", "delete host");
+        assertThat(refused)
+                .contains("map", "join", "roll back", "shrink", "unfence", "delete host");
     }
 
     private static ViewRun.Statistics execute(long seed, boolean isTraced) throws IOException {

@@ -48,6 +48,8 @@ final class ShrinkIT {
             assertThat(refusal(cluster, end, "--shrink"))
                     .contains("has data beyond its new end, at byte " + end);
             assertThat(cluster.ashlarJson(1, "snapshot", "list", "shrinks")).isEmpty();
+            assertThat(refusal(cluster, end, "--shrink", "--discard-data", "-y"))
+                    .contains("--assume-detached");
             cluster.ashlar(1, "snapshot", "create", "shrinks", "large").orThrow();
             cluster.ashlar(
                             2,
@@ -58,6 +60,7 @@ final class ShrinkIT {
                             end,
                             "--shrink",
                             "--discard-data",
+                            "--assume-detached",
                             "-y")
                     .orThrow();
             assertThat(host.read(inside, PAGE / host.blockBytes())).isEqualTo(page(1));
@@ -71,7 +74,16 @@ final class ShrinkIT {
             assertThat(host.read(50L * perMib, PAGE / host.blockBytes())).isEqualTo(page(0));
 
             // Nothing lies there now, so it need not be discarded.
-            cluster.ashlar(1, "volume", "resize", "shrinks", "--size", end, "--shrink").orThrow();
+            cluster.ashlar(
+                            1,
+                            "volume",
+                            "resize",
+                            "shrinks",
+                            "--size",
+                            end,
+                            "--shrink",
+                            "--assume-detached")
+                    .orThrow();
             assertThat(cluster.ashlarJson(1, "snapshot", "list", "shrinks")).hasSize(1);
             cluster.ashlar(1, "snapshot", "rollback", "shrinks@large", "--yes", "--assume-detached")
                     .orThrow();

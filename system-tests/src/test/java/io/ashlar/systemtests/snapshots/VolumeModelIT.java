@@ -165,7 +165,7 @@ final class VolumeModelIT {
             throws Exception {
         api.change(
                 "PATCH",
-                "/v1/volumes/" + volume.name,
+                "/v1/volumes/" + volume.name + "?assumeDetached=true",
                 "{\"bytes\": %d%s}".formatted((long) sectors * SECTOR, options));
         volume.sectors = Arrays.copyOf(volume.sectors, sectors);
     }

@@ -331,7 +331,21 @@ class StaleViewsTest extends ApiFixture {
 
         host.session(1, OPENED);
         host.isQuiet(1, "db");
-        succeed("PUT", MAPPING, "{}");
+        map("{}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aShrinkUnderAHostThatHasUsedTheVolumeNeedsTheFlag(boolean discards) {
+        host.writes(1, "db");
+        succeed("PATCH", "volumes/db", "{'size': '2MiB'}");
+
+        needsFlag(
+                "PATCH",
+                "volumes/db",
+                "{'size': '1MiB', 'shrink': true, 'discardData': %s}".formatted(discards));
+        assertThat(host.sees("db")).isTrue();
+        assertThat(succeed("GET", "snapshots", "")).hasSize(1);
     }
 
     @Test

@@ -231,9 +231,12 @@ public final class StaleViews {
                 boolean isStale =
                         !view.isValid()
                                 || (isUndecided(id, volume, view)
-                                        && (isRolledBack || isReplaced(volume) || losesFence(id)));
+                                        && (isRolledBack
+                                                || isShrunk(volume)
+                                                || isReplaced(volume)
+                                                || losesFence(id)));
                 if (!isOffered) {
-                    view = cutOff(view, isStale || isShrunk(volume));
+                    view = cutOff(view, isStale);
                 } else if (!isStale) {
                     view = view.withAccess();
                 } else if (view.isValid() || !wasOffered) {
