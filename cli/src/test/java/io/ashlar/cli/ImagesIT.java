@@ -2,6 +2,7 @@ package io.ashlar.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -396,6 +397,48 @@ class ImagesIT {
         assertThat(importWhile(format, change)).isEqualTo(1);
         assertThat(cluster.err.toString()).contains("modified while it was read");
         assertThat(cluster.changes).noneMatch(each -> each.contains("/finish"));
+    }
+
+    @Test
+    @Tag("needs.root")
+    void aBlockDeviceIsImportedOnlyWhileNothingWritesToIt() throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "needs root");
+        try (var mounts = new Mounts(files)) {
+            Path device = mounts.loop(files.resolve("backing"), 24 * MIB);
+            shell("head -c 24M /dev/urandom >" + device);
+            assertThat(importFile(device.toString())).as(cluster.err.toString()).isZero();
+
+            cluster.changes.clear();
+            cluster.onImportRequest =
+                    () -> {
+                        cluster.onImportRequest = () -> {};
+                        assertThatCode(() -> shell("cat disk >" + device))
+                                .doesNotThrowAnyException();
+                    };
+            assertThat(importFile(device.toString())).isEqualTo(1);
+            assertThat(cluster.err.toString()).contains("modified while it was read");
+            assertThat(cluster.changes).noneMatch(each -> each.contains("/finish"));
+        }
+    }
+
+    /** The base of a VMware snapshot or a Hyper-V checkpoint lacks all later writes. */
+    @ParameterizedTest
+    @CsvSource({
+        "vmdk, web.vmdk, web-000001.vmdk",
+        "vhdx, web.vhdx, web_3F2504E0-4F89-41D3-9A0C-0305E82C3301.avhdx"
+    })
+    void anImageWithASnapshotBesideItIsRefused(String format, String base, String delta)
+            throws Exception {
+        shell("qemu-img convert -f raw -O %s disk %s".formatted(format, base));
+        Files.createFile(files.resolve(delta));
+
+        assertThat(importFile(base)).isEqualTo(1);
+        assertThat(cluster.err.toString()).contains(delta, "snapshots");
+        assertThat(cluster.changes).isEmpty();
+
+        Files.move(files.resolve(delta), files.resolve("other-" + delta));
+        assertThat(importFile(base)).as(cluster.err.toString()).isZero();
+        assertImported();
     }
 
     @Test

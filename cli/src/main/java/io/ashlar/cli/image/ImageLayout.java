@@ -1,7 +1,9 @@
 package io.ashlar.cli.image;
 
+import io.ashlar.cli.common.CliException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Follows the tables of an image. All that they refer to must be in the file, nothing may overlap,
@@ -15,8 +17,12 @@ public final class ImageLayout {
      * @param driver qemu-img's name of the format
      * @param diskBytes the size of the disk, as qemu-img reports it
      * @throws DamagedImageException if the check fails
+     * @throws CliException if the image is the base of a virtual machine's snapshot
      */
     public static void check(Path image, String driver, long diskBytes) throws IOException {
+        if (List.of("vmdk", "vpc", "vhdx").contains(driver)) {
+            SnapshotFiles.requireNone(image);
+        }
         try (ImageFile file = new ImageFile(image)) {
             switch (driver) {
                 case "qcow2" -> Qcow2Layout.check(file, diskBytes);

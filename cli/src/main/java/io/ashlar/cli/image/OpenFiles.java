@@ -1,6 +1,8 @@
 package io.ashlar.cli.image;
 
+import io.ashlar.common.files.BlockDevices;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -11,17 +13,25 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Detects a write to the files that a process has open, even after they were renamed or deleted.
+ * Detects a write to the files and block devices that a process has open, even after they were
+ * renamed or deleted. For a block device, it sees only the writes of this machine.
  */
 public final class OpenFiles {
     private static final int STANDARD_ERROR = 2;
 
-    private record Stamp(long bytes, FileTime modified) {
-        Stamp(BasicFileAttributes file) {
-            this(file.size(), file.lastModifiedTime());
-        }
+    /** Fields of a block device's {@code stat} file (Linux, Documentation/block/stat.rst). */
+    private static final int WRITE_SECTORS = 6;
+
+    private static final int DISCARD_SECTORS = 13;
+
+    private sealed interface Stamp {
+        record OfFile(long bytes, FileTime modified) implements Stamp {}
+
+        record OfDevice(long changedSectors) implements Stamp {}
     }
 
     private final Map<Path, Stamp> byDescriptor = new HashMap<>();
@@ -32,11 +42,11 @@ public final class OpenFiles {
             for (Path descriptor : descriptors) {
                 try {
                     BasicFileAttributes file = attributes(descriptor);
-                    if (file.isRegularFile()
-                            && isWatched.test(file)
+                    if (isWatched.test(file)
                             && Integer.parseInt(String.valueOf(descriptor.getFileName()))
-                                    > STANDARD_ERROR) {
-                        byDescriptor.put(descriptor, new Stamp(file));
+                                    > STANDARD_ERROR
+                            && stampOf(descriptor) instanceof Stamp stamp) {
+                        byDescriptor.put(descriptor, stamp);
                     }
                 } catch (NoSuchFileException _) {
                     // It was closed meanwhile.
@@ -57,6 +67,28 @@ public final class OpenFiles {
                 ProcessHandle.current().pid(), open -> Objects.equals(open.fileKey(), key));
     }
 
+    /** Null for anything but a regular file or a block device. */
+    private static @Nullable Stamp stampOf(Path descriptor) throws IOException {
+        BasicFileAttributes file = attributes(descriptor);
+        if (file.isRegularFile()) {
+            return new Stamp.OfFile(file.size(), file.lastModifiedTime());
+        }
+        Path sysfs = BlockDevices.ofNode(descriptor).orElse(null);
+        if (sysfs == null) {
+            return null;
+        }
+        // Buffered writes are counted only when they reach the device.
+        try (FileChannel device = FileChannel.open(descriptor)) {
+            device.force(false);
+        }
+        String[] fields = Files.readString(sysfs.resolve("stat")).strip().split(" +", -1);
+        return new Stamp.OfDevice(
+                IntStream.of(WRITE_SECTORS, DISCARD_SECTORS)
+                        .filter(field -> field < fields.length)
+                        .mapToLong(field -> Long.parseLong(fields[field]))
+                        .sum());
+    }
+
     private static BasicFileAttributes attributes(Path file) throws IOException {
         return Files.readAttributes(file, BasicFileAttributes.class);
     }
@@ -66,7 +98,7 @@ public final class OpenFiles {
      */
     public void requireUnchanged(Path name) throws IOException {
         for (var each : byDescriptor.entrySet()) {
-            if (!new Stamp(attributes(each.getKey())).equals(each.getValue())) {
+            if (!each.getValue().equals(stampOf(each.getKey()))) {
                 throw new DamagedImageException(name, "it was modified while it was read");
             }
         }
