@@ -173,6 +173,22 @@ sub partitioned_disk () {
     return is_deeply(leftovers(), [], 'no device is left');
 }
 
+# LVM's udev rule activates the volume group on a device whose type is LVM2_member.
+sub physical_volume () {
+    my $disk  = allocate(116);
+    my $label = pack 'x512 a8 Q< V V a8 a32', 'LABELONE', 1, 0x3cb0b085, 32, 'LVM2 001', 'a' x 32;
+    put_mark(activate($disk), 0, $label);
+    pve('deactivate_volumes', [$disk]);
+
+    activate($disk);
+    run('udevadm', 'settle');
+    my $types = join "\n", grep { /ID_FS_/ } split /\n/, run('udevadm', 'info', '--export-db');
+    like($types, qr/ID_FS_VERSION=LVM2/, 'udev has found the physical volume');
+    unlike($types, qr/LVM2_member/, 'and hides it from LVM');
+    pve('vdisk_free', $disk);
+    return is_deeply(leftovers(), [], 'no device is left');
+}
+
 # A disk is left at the LUN from another volume. The LUN needs flat space addressing.
 sub reused_lun () {
     my ($api, $host, $lun) = (api(), Ashlar::Iscsi::initiator(), 300);

@@ -104,7 +104,7 @@ final class ProxmoxIT {
 
     private static void lifeCycle(DevCluster cluster, Guest source, Guest target) throws Exception {
         steps(source, "refused_configurations add_storage names snapshots");
-        steps(source, "partitioned_disk reused_lun transfers migration_source");
+        steps(source, "partitioned_disk physical_volume reused_lun transfers migration_source");
         // The default configuration names a map by its WWID.
         target.run(TIMEOUT, "rm /etc/multipath.conf && multipathd reconfigure").orThrow();
         steps(target, "add_storage migration_target");
