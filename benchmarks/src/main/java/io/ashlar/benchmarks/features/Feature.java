@@ -302,7 +302,7 @@ enum Feature {
                         return client;
                     });
             rig.ashlar("mirror", "delete", name, "--yes");
-            peer.request("DELETE", mirror, Map.of());
+            peer.request("DELETE", mirror + "?force=true&reduceProtection=true", Map.of());
             Rig.delete(peer, volume);
         }
     },
