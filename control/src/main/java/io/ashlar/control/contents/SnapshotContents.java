@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -358,12 +359,14 @@ public record SnapshotContents(
 
     /** A piece of a snapshot's data. */
     public Piece data(String volume, String name, long offset, int length) {
-        ControlState near = control.newest();
-        boolean isKnown =
-                near.volumeNamed(volume)
-                        .flatMap(record -> Lookup.snapshotWithId(near, record, name))
-                        .isPresent();
-        ControlState state = isKnown ? near : control.current();
+        String id = Lookup.idIn(name).map(UUID::toString).orElse(name);
+        ControlState state =
+                control.viewWith(view ->
+                        Lookup.identified(view, volume)
+                                .filter(record -> !record.isInTrash())
+                                .or(() -> view.volumeNamed(volume))
+                                .flatMap(record -> Lookup.snapshotWithId(view, record, id))
+                                .isPresent());
         Found found = find(state, volume, name);
         long bytes = found.bytes();
         Lookup.offset(offset, bytes);

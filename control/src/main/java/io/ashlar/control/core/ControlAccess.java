@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -104,6 +105,15 @@ public final class ControlAccess {
                     "start the nodes that are down ('ashlar status' names them), or ask another node");
         }
         return newest();
+    }
+
+    /**
+     * The local view if it has what a request needs, and otherwise {@link #current}. That saves a
+     * read barrier, and is only for what never changes while it exists, such as a snapshot's data.
+     */
+    public ControlState viewWith(Predicate<ControlState> hasIt) {
+        ControlState local = newest();
+        return isInTouch() && hasIt.test(local) ? local : current();
     }
 
     /**

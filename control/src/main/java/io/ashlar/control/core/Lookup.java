@@ -7,6 +7,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.SnapshotRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -114,7 +115,8 @@ public final class Lookup {
      */
     public static Optional<SnapshotRecord> snapshotWithId(
             ControlState state, VolumeRecord volume, String id) {
-        return volume.layers().snapshots().values().stream()
+        // Each id is a hash, and most requests are for a recent snapshot.
+        return List.copyOf(volume.layers().snapshots().values()).reversed().stream()
                 .filter(each -> snapshotId(state, volume, each).toString().equals(id))
                 .findFirst();
     }

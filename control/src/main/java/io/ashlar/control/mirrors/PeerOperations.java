@@ -121,11 +121,18 @@ public record PeerOperations(ControlAccess control, MirrorServices services) {
     }
 
     private PointReader.Local volume(Caller.OfPeer caller, PeerClient.Remote wanted, UUID point) {
-        ControlState state = control.current();
-        Mirror mirror = mirror(state, caller, wanted.mirror());
-        return PointReader.Local.of(state, mirror, point, wanted.key())
-                .filter(_ -> mirror.role().sends())
+        return volume(control.current(), caller, wanted, point);
+    }
+
+    private static PointReader.Local volume(
+            ControlState state, Caller.OfPeer caller, PeerClient.Remote wanted, UUID point) {
+        return offered(state, mirror(state, caller, wanted.mirror()), point, wanted.key())
                 .orElseThrow(PeerOperations::notOffered);
+    }
+
+    private static Optional<PointReader.Local> offered(
+            ControlState state, Mirror mirror, UUID point, UUID key) {
+        return PointReader.Local.of(state, mirror, point, key).filter(_ -> mirror.role().sends());
     }
 
     public Schemas.Extents extents(
@@ -140,7 +147,14 @@ public record PeerOperations(ControlAccess control, MirrorServices services) {
 
     /** Compressed; see {@link Window#parse} for the ranges. */
     public byte[] data(Caller.OfPeer caller, PeerClient.Remote wanted, String ranges) {
-        PointReader.Local volume = volume(caller, wanted, wanted.point());
+        ControlState state =
+                control.viewWith(view ->
+                        view.mirrors()
+                                .withId(wanted.mirror())
+                                .flatMap(mirror ->
+                                        offered(view, mirror, wanted.point(), wanted.key()))
+                                .isPresent());
+        PointReader.Local volume = volume(state, caller, wanted, wanted.point());
         return Window.compress(
                 services.reader().read(volume, Window.parse(ranges, volume.snapshot().bytes())));
     }
