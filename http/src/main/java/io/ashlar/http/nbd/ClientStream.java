@@ -16,8 +16,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A client's socket, with a deadline that closes it. Not thread-safe. */
+/**
+ * A client's socket, with a deadline that closes it. Only {@link #send} and {@link #abort} are
+ * thread-safe.
+ */
 final class ClientStream implements AutoCloseable {
+    interface Message {
+        void write() throws IOException;
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(ClientStream.class);
 
     private final Socket socket;
@@ -58,7 +65,27 @@ final class ClientStream implements AutoCloseable {
     /** Replaces the deadline. */
     void closeAfter(Duration timeout) {
         clearDeadline();
-        deadline = timer.schedule(() -> close(socket), timeout.toNanos(), TimeUnit.NANOSECONDS);
+        deadline = abortAfter(timeout);
+    }
+
+    private Future<?> abortAfter(Duration timeout) {
+        return timer.schedule(this::abort, timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Writes a message to {@link #out} in one piece, and aborts if that takes too long. */
+    synchronized void send(Duration timeout, Message message) throws IOException {
+        Future<?> limit = abortAfter(timeout);
+        try {
+            message.write();
+            out.flush();
+        } finally {
+            limit.cancel(false);
+        }
+    }
+
+    /** Closes the socket, so that all reads and writes fail. */
+    void abort() {
+        close(socket);
     }
 
     void clearDeadline() {

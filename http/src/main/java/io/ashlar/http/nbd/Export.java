@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One snapshot as one token sees it through the API. It keeps the snapshot's id, so a rename or a
- * reused name cannot change the data. Not thread-safe.
+ * reused name cannot change the data. Thread-safe, except for {@link #checkToken}.
  */
 final class Export {
     static final int PIECE_BYTES_MAX = SnapshotContents.PIECE_BYTES_MAX;
@@ -42,7 +42,7 @@ final class Export {
     private final Clock clock;
     private final Authenticator.Presented credentials;
     private final Schemas.Snapshot snapshot;
-    private Caller caller;
+    private volatile Caller caller;
     private long authenticatedNanos;
 
     private Export(

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Limits the open exports of a node, each of which can hold 1 MiB of data. Thread-safe. */
+/** Limits the open exports of a node, each of which can hold 4 MiB of data. Thread-safe. */
 final class ExportSlots {
     static final int ALL_MAX = 32;
 

@@ -7,13 +7,27 @@ import java.io.IOException;
 import java.net.ProtocolException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The transmission phase of one NBD connection. It serves one request at a time, and holds one
- * piece of data at a time. Not thread-safe.
+ * The transmission phase of one NBD connection. With structured replies, reads run concurrently,
+ * and each holds one piece of data at a time. All else runs on the connection's thread.
  */
 final class Transmission {
+    private static final Logger LOG = LoggerFactory.getLogger(Transmission.class);
+
     static final int READ_BYTES_MAX = 32 << 20;
+
+    /** The data that concurrent reads may hold. */
+    private static final int WINDOW_BYTES = 4 << 20;
+
+    /** A smaller read takes this much of the window, which limits their number. */
+    private static final int SHARE_BYTES_MIN = 256 << 10;
 
     /** For the rest of a request, and for each piece of a reply. An idle connection stays open. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -45,6 +59,7 @@ final class Transmission {
     private final Export export;
     private final boolean isStructured;
     private final List<MetadataContext> contexts;
+    private final Semaphore window = new Semaphore(WINDOW_BYTES);
 
     /**
      * @param contexts by their ids
@@ -62,25 +77,63 @@ final class Transmission {
         this.contexts = contexts;
     }
 
-    /** Returns when the client disconnects. */
+    /** Returns when the client has disconnected, and its reads have ended. */
     void run() throws IOException {
-        for (Request request = next(); request.command != CMD_DISC; request = next()) {
-            try {
-                export.checkToken();
-                switch (request.command) {
-                    case CMD_READ -> read(request);
-                    case CMD_BLOCK_STATUS -> blockStatus(request);
-                    case CMD_WRITE, CMD_TRIM, CMD_WRITE_ZEROES ->
-                            throw new NbdException(
-                                    NbdException.Kind.FORBIDDEN, "the export is read-only");
-                    default ->
-                            throw new NbdException(
-                                    NbdException.Kind.UNSUPPORTED, "the command is not supported");
-                }
-            } catch (NbdException e) {
-                fail(request, e);
+        try (ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Request request = next(); request.command != CMD_DISC; request = next()) {
+                serve(request, readers);
             }
-            out.flush();
+        }
+    }
+
+    private void serve(Request request, ExecutorService readers) throws IOException {
+        try {
+            export.checkToken();
+            switch (request.command) {
+                case CMD_READ -> {
+                    checkRange(request, READ_BYTES_MAX);
+                    if (isStructured) {
+                        startRead(request, readers);
+                    } else {
+                        read(request);
+                    }
+                }
+                case CMD_BLOCK_STATUS -> blockStatus(request);
+                case CMD_WRITE, CMD_TRIM, CMD_WRITE_ZEROES ->
+                        throw new NbdException(
+                                NbdException.Kind.FORBIDDEN, "the export is read-only");
+                default ->
+                        throw new NbdException(
+                                NbdException.Kind.UNSUPPORTED, "the command is not supported");
+            }
+        } catch (NbdException e) {
+            fail(request, e);
+        }
+    }
+
+    private void startRead(Request request, ExecutorService readers) {
+        int share = Math.clamp(request.length, SHARE_BYTES_MIN, Export.PIECE_BYTES_MAX);
+        window.acquireUninterruptibly(share);
+        readers.execute(() -> {
+            try {
+                readOrFail(request);
+            } catch (IOException | RejectedExecutionException e) {
+                LOG.debug("an NBD reply cannot be sent: {}", e.toString());
+                stream.abort();
+            } catch (RuntimeException | Error e) {
+                stream.abort(); // or the client would wait forever
+                LOG.error("internal error in an NBD read", e);
+            } finally {
+                window.release(share);
+            }
+        });
+    }
+
+    private void readOrFail(Request request) throws IOException {
+        try {
+            read(request);
+        } catch (NbdException e) {
+            fail(request, e);
         }
     }
 
@@ -116,36 +169,38 @@ final class Transmission {
     }
 
     private void read(Request request) throws IOException, NbdException {
-        checkRange(request, READ_BYTES_MAX);
         long end = request.offset + request.length;
-        for (long at = request.offset; at < end; ) {
+        for (long next = request.offset; next < end; ) {
+            long at = next;
             int skipped = (int) (at % Sizes.BLOCK_BYTES);
             int length = (int) Math.min(end - at, Export.PIECE_BYTES_MAX - skipped);
             byte[] blocks = readPiece(request, at, skipped, length);
-            stream.closeAfter(TIMEOUT);
-            boolean isLast = at + length == end;
-            if (!isStructured) {
-                if (at == request.offset) {
-                    simpleReply(request, 0);
-                }
-                out.write(
-                        blocks.length == 0 ? new byte[skipped + length] : blocks, skipped, length);
-            } else if (blocks.length == 0) {
-                chunk(request, REPLY_TYPE_OFFSET_HOLE, isLast, Long.BYTES + Integer.BYTES);
-                out.writeLong(at);
-                out.writeInt(length);
-            } else {
-                chunk(request, REPLY_TYPE_OFFSET_DATA, isLast, Long.BYTES + length);
-                out.writeLong(at);
-                out.write(blocks, skipped, length);
+            stream.send(TIMEOUT, () -> writePiece(request, at, blocks, skipped, length));
+            next += length;
+        }
+    }
+
+    private void writePiece(Request request, long at, byte[] blocks, int skipped, int length)
+            throws IOException {
+        boolean isLast = at + length == request.offset + request.length;
+        if (!isStructured) {
+            if (at == request.offset) {
+                simpleReply(request, 0);
             }
-            at += length;
+            out.write(blocks.length == 0 ? new byte[skipped + length] : blocks, skipped, length);
+        } else if (blocks.length == 0) {
+            chunk(request, REPLY_TYPE_OFFSET_HOLE, isLast, Long.BYTES + Integer.BYTES);
+            out.writeLong(at);
+            out.writeInt(length);
+        } else {
+            chunk(request, REPLY_TYPE_OFFSET_DATA, isLast, Long.BYTES + length);
+            out.writeLong(at);
+            out.write(blocks, skipped, length);
         }
     }
 
     private byte[] readPiece(Request request, long at, int skipped, int length)
             throws IOException, NbdException {
-        stream.clearDeadline();
         try {
             return export.read(
                     at - skipped,
@@ -166,26 +221,33 @@ final class Transmission {
             throw new NbdException(NbdException.Kind.INVALID, "no metadata context was selected");
         }
         int descriptorsMax = (request.flags & CMD_FLAG_REQ_ONE) != 0 ? 1 : DESCRIPTORS_MAX;
-        for (int id = 0; id < contexts.size(); id++) {
-            stream.clearDeadline();
+        for (int next = 0; next < contexts.size(); next++) {
+            int id = next;
             List<MetadataContext.Descriptor> descriptors =
                     contexts.get(id).describe(request.offset, request.length, descriptorsMax);
-            stream.closeAfter(TIMEOUT);
-            chunk(
-                    request,
-                    REPLY_TYPE_BLOCK_STATUS,
-                    id == contexts.size() - 1,
-                    Integer.BYTES + 2 * Integer.BYTES * descriptors.size());
-            out.writeInt(id);
-            for (MetadataContext.Descriptor descriptor : descriptors) {
-                out.writeInt(descriptor.length());
-                out.writeInt(descriptor.flags());
-            }
+            stream.send(TIMEOUT, () -> writeStatus(request, id, descriptors));
+        }
+    }
+
+    private void writeStatus(Request request, int id, List<MetadataContext.Descriptor> descriptors)
+            throws IOException {
+        chunk(
+                request,
+                REPLY_TYPE_BLOCK_STATUS,
+                id == contexts.size() - 1,
+                Integer.BYTES + 2 * Integer.BYTES * descriptors.size());
+        out.writeInt(id);
+        for (MetadataContext.Descriptor descriptor : descriptors) {
+            out.writeInt(descriptor.length());
+            out.writeInt(descriptor.flags());
         }
     }
 
     private void fail(Request request, NbdException error) throws IOException {
-        stream.closeAfter(TIMEOUT);
+        stream.send(TIMEOUT, () -> writeError(request, error));
+    }
+
+    private void writeError(Request request, NbdException error) throws IOException {
         if (!isStructured) {
             simpleReply(request, error.kind.errorNumber);
             return;

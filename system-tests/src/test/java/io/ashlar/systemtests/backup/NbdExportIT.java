@@ -237,6 +237,25 @@ final class NbdExportIT {
         assertThat(Arrays.mismatch(Files.readAllBytes(full), snapshots.get("s7"))).isEqualTo(-1);
     }
 
+    /** Protects concurrent reads, whose replies share a connection. */
+    @ParameterizedTest
+    @ValueSource(ints = {BLOCK, 4 * MIB})
+    void manyReadsOnOneConnectionReturnTheSnapshot(int requestBytes) throws Exception {
+        Path copy = directory.resolve("copy" + requestBytes);
+        Program.run(
+                        TIMEOUT,
+                        "nbdcopy",
+                        "--connections=1",
+                        "--requests=64",
+                        "--no-extents",
+                        "--queue-size=" + 64 * MIB,
+                        "--request-size=" + requestBytes,
+                        uri("db@tuesday"),
+                        copy.toString())
+                .orThrow();
+        assertThat(Arrays.mismatch(Files.readAllBytes(copy), tuesday)).isEqualTo(-1);
+    }
+
     /** Reads the ranges that nbdinfo calls dirty into a copy of the base. */
     private static byte[] updated(byte[] copy, String base, String export) throws Exception {
         String map =
@@ -331,7 +350,18 @@ final class NbdExportIT {
             assertThat(client.request(RawNbdClient.READ, 0, first.length)).isZero();
             assertThat(Arrays.mismatch(client.data, first)).isEqualTo(-1);
             admin.delete("/volumes/other/snapshots/old");
-            assertThat(client.request(RawNbdClient.READ, 0, BLOCK)).isEqualTo(EIO);
+            Waiting.until(
+                    "the client's node knows of the deletion",
+                    TIMEOUT,
+                    () -> {
+                        int error = client.request(RawNbdClient.READ, 0, BLOCK);
+                        assertThat(
+                                        error == EIO
+                                                || Arrays.equals(
+                                                        client.data, Arrays.copyOf(first, BLOCK)))
+                                .isTrue();
+                        return error == EIO;
+                    });
         }
     }
 
