@@ -12,6 +12,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +44,7 @@ public final class OpenFiles {
                 try {
                     BasicFileAttributes file = attributes(descriptor);
                     if (isWatched.test(file)
-                            && Integer.parseInt(String.valueOf(descriptor.getFileName()))
-                                    > STANDARD_ERROR
+                            && number(descriptor) > STANDARD_ERROR
                             && stampOf(descriptor) instanceof Stamp stamp) {
                         byDescriptor.put(descriptor, stamp);
                     }
@@ -87,6 +87,18 @@ public final class OpenFiles {
                         .filter(field -> field < fields.length)
                         .mapToLong(field -> Long.parseLong(fields[field]))
                         .sum());
+    }
+
+    /** A descriptor of a watched file; empty if it is not a regular file. */
+    public OptionalInt descriptor() {
+        return byDescriptor.entrySet().stream()
+                .filter(each -> each.getValue() instanceof Stamp.OfFile)
+                .mapToInt(each -> number(each.getKey()))
+                .max();
+    }
+
+    private static int number(Path descriptor) {
+        return Integer.parseInt(String.valueOf(descriptor.getFileName()));
     }
 
     private static BasicFileAttributes attributes(Path file) throws IOException {

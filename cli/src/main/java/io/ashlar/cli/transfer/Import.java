@@ -9,6 +9,8 @@ import io.ashlar.cli.client.StaleViewOption;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.image.DamagedImageException;
 import io.ashlar.cli.image.OpenFiles;
+import io.ashlar.cli.image.SparseFile;
+import io.ashlar.cli.image.SparseStream;
 import io.ashlar.cli.image.VhdFooter;
 import io.ashlar.cli.text.Progress;
 import io.ashlar.cli.text.Words;
@@ -103,8 +105,13 @@ final class Import {
                 throw new AccessDeniedException(file.toString());
             }
             // Unlike a channel's stream, this one also reads named pipes.
-            try (InputStream in = new FileInputStream(file.toFile())) {
-                return from(unchanged(in, file), file.toString(), bytes, file);
+            try (var in = new FileInputStream(file.toFile())) {
+                OpenFiles open = OpenFiles.of(file);
+                SparseFile sparse =
+                        open.descriptor().isPresent()
+                                ? new SparseFile(file, in.getChannel(), open)
+                                : null;
+                return from(unchanged(in, file, open), file.toString(), bytes, file, sparse);
             }
         } catch (IOException e) {
             throw CliException.failed("cannot read " + file + ": " + Reason.of(e));
@@ -112,8 +119,7 @@ final class Import {
     }
 
     /** Fails at the end of the file if that was modified meanwhile. */
-    private static InputStream unchanged(InputStream in, Path file) throws IOException {
-        OpenFiles open = OpenFiles.of(file);
+    private static InputStream unchanged(InputStream in, Path file, OpenFiles open) {
         return new ProxyInputStream(in) {
             @Override
             protected void afterRead(int count) throws IOException {
@@ -130,7 +136,7 @@ final class Import {
 
     Result fromPipe(InputStream in) {
         try {
-            return from(in, "standard input", RawSource.UNKNOWN, null);
+            return from(in, "standard input", RawSource.UNKNOWN, null, null);
         } catch (IOException e) {
             throw CliException.failed("cannot read standard input: " + Reason.of(e));
         }
@@ -139,8 +145,14 @@ final class Import {
     /**
      * @param bytes the input's size, if known
      * @param file null for standard input
+     * @param sparse the same input, if it is a regular file
      */
-    private Result from(InputStream in, String name, long bytes, @Nullable Path file)
+    private Result from(
+            InputStream in,
+            String name,
+            long bytes,
+            @Nullable Path file,
+            @Nullable SparseFile sparse)
             throws IOException {
         byte[] start = in.readNBytes(RawSource.START_BYTES);
         InputStream all =
@@ -178,7 +190,11 @@ final class Import {
             }
         }
         RawSource contents =
-                new RawSource(name, bytes, RawSource.fingerprint(start, file), () -> all);
+                new RawSource(
+                        name,
+                        bytes,
+                        RawSource.fingerprint(start, file),
+                        () -> sparse == null ? all : sparse);
         if (start.length < RawSource.START_BYTES) {
             checkLength(contents, start.length); // before a volume is created
         }
@@ -396,10 +412,10 @@ final class Import {
      */
     private long copy(InputStream in, VolumeWriter writer, long start, RawSource contents, long end)
             throws IOException {
-        long came = in instanceof QemuDisk disk ? disk.skip(start) : 0;
+        long came = in instanceof SparseStream disk ? disk.skip(start) : 0;
         byte[] last = new byte[0];
         while (true) {
-            long zeros = in instanceof QemuDisk disk ? disk.skipZeros() : 0;
+            long zeros = in instanceof SparseStream disk ? disk.skipZeros() : 0;
             if (zeros > 0) {
                 writeZeros(writer, came, zeros);
                 came += zeros;

@@ -4,10 +4,10 @@ import io.ashlar.backup.nbd.NbdConnection;
 import io.ashlar.cli.common.Waits;
 import io.ashlar.cli.image.DamagedImageException;
 import io.ashlar.cli.image.OpenFiles;
+import io.ashlar.cli.image.SparseStream;
 import io.ashlar.common.Reason;
 import io.ashlar.common.Sizes;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import java.util.List;
 import org.apache.commons.io.file.PathUtils;
 
 /** The disk in an image, which a {@code qemu-nbd} process decodes as it is read. */
-final class QemuDisk extends InputStream {
+final class QemuDisk extends SparseStream {
     private static final Duration START_POLL = Duration.ofMillis(5);
     private static final int STATUS_BYTES = 1 << 30;
 
@@ -114,8 +114,8 @@ final class QemuDisk extends InputStream {
                 cause);
     }
 
-    /** Skips whole blocks that the image declares as zeros, and returns how many bytes. */
-    long skipZeros() throws IOException {
+    @Override
+    public long skipZeros() throws IOException {
         int asked = (int) Math.min(STATUS_BYTES, connection.bytes() - position);
         if (asked == 0 || position < dataEnd) {
             return 0;
@@ -156,12 +156,6 @@ final class QemuDisk extends InputStream {
         }
         position += count;
         return count;
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
     }
 
     private IOException explained(IOException cause) {

@@ -12,6 +12,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A volume that was imported is what was sent, or the import fails. */
@@ -142,6 +145,51 @@ class ImportTest {
         Arrays.fill(cluster.imported, MIB, 3 * MIB, (byte) 7);
         assertThat(cluster.ashlar("volume", "import", file.toString(), "v", "--resume")).isZero();
         assertThat(cluster.imported).isEqualTo(disk);
+    }
+
+    /** Protects the data around holes, wherever those begin and end, also on a resume. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
+    void aFileWithHolesIsImportedWhole(int seed) throws IOException {
+        var random = new SplittableRandom(seed);
+        Path file = files.resolve("disk.img");
+        try (var out = new RandomAccessFile(file.toFile(), "rw")) {
+            out.setLength(12 * MIB - 512 * random.nextInt(8));
+            for (int i = 0; i < seed; i++) {
+                int length = 1 + random.nextInt(random.nextBoolean() ? 5000 : 2 * MIB);
+                out.seek(i == 4 ? out.length() - length : random.nextLong(out.length() - length));
+                out.write(disk, i, length);
+            }
+        }
+        byte[] expected = Arrays.copyOf(Files.readAllBytes(file), 12 * MIB);
+        assertThat(cluster.ashlar("volume", "import", file.toString(), "v")).isZero();
+        assertThat(Arrays.mismatch(cluster.imported, expected)).isEqualTo(-1);
+
+        cluster.importedBytes = 4096 * random.nextInt(3000);
+        Arrays.fill(cluster.imported, (int) cluster.importedBytes, 12 * MIB, (byte) 7);
+        assertThat(cluster.ashlar("volume", "import", file.toString(), "v", "--resume")).isZero();
+        assertThat(Arrays.mismatch(cluster.imported, expected)).isEqualTo(-1);
+    }
+
+    /** Protects the import of a thin image: its time follows its data, not its size. */
+    @Test
+    void holesAreNotRead() throws IOException {
+        Path file = files.resolve("disk.img");
+        try (var out = new RandomAccessFile(file.toFile(), "rw")) {
+            out.setLength(256 * MIB);
+            out.seek(100 * MIB);
+            out.write(disk);
+        }
+        long before = bytesReadByThisThread();
+        assertThat(cluster.ashlar("volume", "import", file.toString(), "v")).isZero();
+        assertThat(bytesReadByThisThread() - before).isBetween(3L * MIB, 64L * MIB);
+    }
+
+    private static long bytesReadByThisThread() throws IOException {
+        return Long.parseLong(
+                Files.readAllLines(Path.of("/proc/thread-self/io"))
+                        .getFirst()
+                        .substring("rchar: ".length()));
     }
 
     private Path increment() throws IOException {
