@@ -6,7 +6,9 @@ import io.ashlar.common.Sizes;
 import io.ashlar.common.files.NativeLibraries;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -35,6 +37,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.EOFException;
 import java.io.IOException;
@@ -66,6 +69,9 @@ public final class DataClient {
     private static final int READ_BYTES = 256 << 10;
     private static final int BODY_BYTES_MAX = 2 * Sizes.PAYLOAD_BYTES_MAX;
 
+    /** With a small heap, Netty's default allocator does not pool buffers of these sizes. */
+    private static final ByteBufAllocator BUFFERS = PooledByteBufAllocator.DEFAULT;
+
     private final @Nullable SslContext tls;
     private final String token;
     private final Bootstrap bootstrap;
@@ -89,6 +95,7 @@ public final class DataClient {
                                         new DefaultThreadFactory("data", true),
                                         NioIoHandler.newFactory()))
                         .channel(NioSocketChannel.class)
+                        .option(ChannelOption.ALLOCATOR, BUFFERS)
                         .option(
                                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
                                 (int) connectTimeout.toMillis())
@@ -136,7 +143,7 @@ public final class DataClient {
                         HttpMethod.valueOf(call.method()),
                         uri.getRawPath() + "?" + uri.getRawQuery(),
                         call.body() instanceof byte[] body
-                                ? Unpooled.wrappedBuffer(body)
+                                ? BUFFERS.directBuffer(body.length).writeBytes(body)
                                 : Unpooled.EMPTY_BUFFER);
         request.headers()
                 .set(HttpHeaderNames.HOST, uri.getRawAuthority())
@@ -169,13 +176,12 @@ public final class DataClient {
                         @Override
                         protected void initChannel(Channel created) {
                             if (isSecure(node)) {
-                                created.pipeline()
-                                        .addLast(
-                                                Objects.requireNonNull(tls)
-                                                        .newHandler(
-                                                                created.alloc(),
-                                                                node.getHost(),
-                                                                port));
+                                SslHandler handler =
+                                        Objects.requireNonNull(tls)
+                                                .newHandler(BUFFERS, node.getHost(), port);
+                                handler.setWrapDataSize(
+                                        0); // a body in one buffer, not one for each record
+                                created.pipeline().addLast(handler);
                             }
                             created.pipeline()
                                     .addLast(
@@ -200,9 +206,14 @@ public final class DataClient {
                         }
                     };
             current = exchange;
-            connected.addListener(_ ->
-                    (connected.isSuccess() ? channel.writeAndFlush(request) : connected)
-                            .addListener(onSent));
+            connected.addListener(_ -> {
+                if (connected.isSuccess()) {
+                    channel.writeAndFlush(request).addListener(onSent);
+                } else {
+                    request.release();
+                    exchange.response.completeExceptionally(connected.cause());
+                }
+            });
             return exchange.response;
         }
 

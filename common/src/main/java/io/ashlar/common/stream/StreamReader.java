@@ -156,8 +156,8 @@ public final class StreamReader {
     }
 
     private static byte[] read(InputStream in, int bytes) throws IOException {
-        byte[] read = in.readNBytes(bytes);
-        if (read.length < bytes) {
+        byte[] read = new byte[bytes];
+        if (in.readNBytes(read, 0, bytes) < bytes) {
             throw new EOFException("it ends too early");
         }
         return read;

@@ -40,19 +40,29 @@ public final class ApiPath {
 
     /** The values of a pattern's parameters, or null if the segments do not match it. */
     public static @Nullable Map<String, String> match(List<String> pattern, List<String> segments) {
-        if (pattern.size() != segments.size()) {
+        if (!matches(pattern, segments)) {
             return null;
         }
         Map<String, String> parameters = new LinkedHashMap<>();
         for (int i = 0; i < pattern.size(); i++) {
             String expected = pattern.get(i);
-            String found = segments.get(i);
             if (expected.startsWith("{")) {
-                parameters.put(expected.substring(1, expected.length() - 1), unescaped(found));
-            } else if (!expected.equals(found)) {
-                return null;
+                parameters.put(
+                        expected.substring(1, expected.length() - 1), unescaped(segments.get(i)));
             }
         }
         return parameters;
+    }
+
+    public static boolean matches(List<String> pattern, List<String> segments) {
+        if (pattern.size() != segments.size()) {
+            return false;
+        }
+        for (int i = pattern.size() - 1; i >= 0; i--) { // routes differ most at their ends
+            if (!pattern.get(i).startsWith("{") && !pattern.get(i).equals(segments.get(i))) {
+                return false;
+            }
+        }
+        return true;
     }
 }

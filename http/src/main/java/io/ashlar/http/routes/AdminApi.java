@@ -113,11 +113,12 @@ public final class AdminApi {
     private Optional<Route> route(String method, String path) {
         String wanted = method.equals("HEAD") ? "GET" : method;
         List<String> segments = List.of(path.split("/", -1));
-        return routes.stream()
-                .filter(route ->
-                        route.method().equals(wanted)
-                                && ApiPath.match(route.pattern(), segments) != null)
-                .findFirst();
+        for (Route route : routes) {
+            if (ApiPath.matches(route.pattern(), segments) && route.method().equals(wanted)) {
+                return Optional.of(route);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Throws a {@link ControlException} if the caller may not use the route. Needs no body. */
@@ -263,7 +264,7 @@ public final class AdminApi {
         if (route.method().equals("GET")) {
             return;
         }
-        if (request.hasBody() && !route.isDirect() && !route.takesBody()) {
+        if (!route.isDirect() && !route.takesBody() && request.hasBody()) {
             throw ControlException.invalid(
                     "this operation takes no body, and nothing was done",
                     "leave the body out; options such as dryRun go into the query");
