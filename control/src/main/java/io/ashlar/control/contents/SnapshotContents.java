@@ -34,6 +34,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,9 @@ public record SnapshotContents(
 
     public static final int EXTENTS_MAX = 10_000;
     private static final int TIMEOUT_SECONDS = 30;
+
+    /** The error code for a group's refusal. */
+    private static final String REFUSED = "stale";
 
     /** How long one request scans for data; below the client's timeout. */
     private static final Duration SCAN_MAX = Duration.ofSeconds(10);
@@ -221,17 +225,18 @@ public record SnapshotContents(
 
     private Schemas.Extents extents(
             ControlState state, Found found, @Nullable Found base, long offset, int limit) {
+        Query changes =
+                (pg, chunk, count) ->
+                        new PgRequest.ListChanges(
+                                pg,
+                                found.chunk(chunk),
+                                count,
+                                Optional.ofNullable(base).map(b -> b.chunk(chunk)));
+        // Another volume does not move with this one.
         Page page =
-                scan(
-                        state,
-                        found,
-                        offset,
-                        (pg, chunk, count) ->
-                                new PgRequest.ListChanges(
-                                        pg,
-                                        found.chunk(chunk),
-                                        count,
-                                        Optional.ofNullable(base).map(b -> b.chunk(chunk))));
+                base == null || base.volume().id().equals(found.volume().id())
+                        ? acrossMoves(state, found, (now, of) -> scan(now, of, offset, changes))
+                        : scan(state, found, offset, changes);
         int chunkBytes = found.volume().chunkBytes();
         ExtentList extents = new ExtentList(offset, found.bytes(), limit);
         page.chunks().forEach((index, chunk) -> extents.add(index * chunkBytes, chunkBytes, chunk));
@@ -379,6 +384,10 @@ public record SnapshotContents(
     }
 
     private Piece read(ControlState state, Found found, long offset, int length) {
+        return acrossMoves(state, found, (now, of) -> readFromPool(now, of, offset, length));
+    }
+
+    private Piece readFromPool(ControlState state, Found found, long offset, int length) {
         VolumeRecord volume = found.volume();
         Pool pool = Objects.requireNonNull(state.pools().get(volume.pool()));
         List<PgRequest> asked = new ArrayList<>();
@@ -413,6 +422,24 @@ public record SnapshotContents(
 
     // ---- placement group requests
 
+    /** Repeats a request that the groups refuse because the volume has left their pool. */
+    private <T> T acrossMoves(
+            ControlState state, Found found, BiFunction<ControlState, Found, T> request) {
+        try {
+            return request.apply(state, found);
+        } catch (ControlException e) {
+            if (!e.failure().code().equals(REFUSED)) {
+                throw e;
+            }
+            ControlState now = control.current();
+            VolumeRecord moved = now.volumes().get(found.volume().id());
+            if (moved == null || moved.pool() == found.volume().pool()) {
+                throw e;
+            }
+            return acrossMoves(now, new Found(moved, found.layer(), found.bytes()), request);
+        }
+    }
+
     /** Sends the requests in parallel, and returns their results in order. */
     private List<PgReply.Done> ask(List<PgRequest> requests) {
         long endNanos = control.env().nanos() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
@@ -443,7 +470,7 @@ public record SnapshotContents(
             case PgReply.Done done -> done;
             case PgReply.Refused refused ->
                     throw ControlException.conflict(
-                            "stale",
+                            REFUSED,
                             "the snapshot cannot be read: " + refused.reason(),
                             "check whether it still exists with 'ashlar snapshot list'");
             case PgReply.Unrecovered lost ->

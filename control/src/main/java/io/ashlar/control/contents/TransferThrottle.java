@@ -30,6 +30,11 @@ public final class TransferThrottle {
         this.isHostIoQueued = isHostIoQueued;
     }
 
+    /** Whether transfers are throttled now. */
+    public boolean isActive() {
+        return isHostIoQueued.getAsBoolean();
+    }
+
     /** Runs one transfer, with throttling if needed. */
     public <T> T run(Supplier<T> piece) {
         boolean isAlone = isHostIoQueued.getAsBoolean() && awaitTurn();

@@ -157,6 +157,11 @@ final class Export {
         return data;
     }
 
+    /** Whether reads now yield to hosts' I/O. */
+    boolean isThrottled() {
+        return api.operations().storage.contents.throttle().isActive();
+    }
+
     /** Throws if the token has expired or was revoked. */
     void checkToken() throws NbdException {
         if (clock.nanos() - authenticatedNanos > AUTHENTICATED_NANOS) {

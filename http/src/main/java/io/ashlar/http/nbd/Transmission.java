@@ -112,7 +112,11 @@ final class Transmission {
     }
 
     private void startRead(Request request, ExecutorService readers) {
-        int share = Math.clamp(request.length, SHARE_BYTES_MIN, Export.PIECE_BYTES_MAX);
+        // Many reads would wait so long for the throttle that it lets them all pass.
+        int share =
+                export.isThrottled()
+                        ? WINDOW_BYTES
+                        : Math.clamp(request.length, SHARE_BYTES_MIN, Export.PIECE_BYTES_MAX);
         window.acquireUninterruptibly(share);
         readers.execute(() -> {
             try {

@@ -256,6 +256,40 @@ final class NbdExportIT {
         assertThat(Arrays.mismatch(Files.readAllBytes(copy), tuesday)).isEqualTo(-1);
     }
 
+    /** Protects a backup program's run: the former pool refuses the reads in flight. */
+    @Test
+    void readsContinueWhileTheVolumeMovesToAnotherPool() throws Exception {
+        Volume volume = new Volume("moving", 16 * MIB);
+        volume.change(new Random(8), 12);
+        byte[] expected = volume.snapshot("s");
+        admin.post("/pools", Map.of("name", "second", "placementGroups", 8));
+        Path copy = directory.resolve("moving");
+        for (String pool : List.of("second", "default", "second")) {
+            JsonNode job =
+                    admin.post(
+                            "/jobs", Map.of("kind", "MOVE_POOL", "volume", "moving", "pool", pool));
+            Waiting.until(
+                    "the move has ended",
+                    TIMEOUT,
+                    () -> {
+                        var result =
+                                Program.run(
+                                        TIMEOUT,
+                                        "nbdcopy",
+                                        "--request-size=" + BLOCK,
+                                        uri("moving@s"),
+                                        copy.toString());
+                        assertThat(result.exitCode()).as(result.output()).isZero();
+                        assertThat(Arrays.mismatch(Files.readAllBytes(copy), expected))
+                                .isEqualTo(-1);
+                        return admin.get("/jobs/" + job.path("id"))
+                                .path("state")
+                                .asString()
+                                .equals("DONE");
+                    });
+        }
+    }
+
     /** Reads the ranges that nbdinfo calls dirty into a copy of the base. */
     private static byte[] updated(byte[] copy, String base, String export) throws Exception {
         String map =
