@@ -400,6 +400,30 @@ class ImagesIT {
     }
 
     @Test
+    void aFixedVhdThatIsWrittenDuringItsImportIsRefused() throws Exception {
+        shell("qemu-img convert -f raw -O vpc -o subformat=fixed,force_size=on disk a.vhd");
+        cluster.onImportBegun =
+                () ->
+                        assertThatCode(() -> shell("touch -d yesterday a.vhd"))
+                                .doesNotThrowAnyException();
+        assertThat(importFile("a.vhd")).isEqualTo(1);
+        assertThat(cluster.err.toString()).contains("modified while it was read");
+        assertThat(cluster.changes).noneMatch(each -> each.contains("/finish"));
+    }
+
+    @Test
+    void standardInputThatIsWrittenDuringItsImportIsRefused() throws Exception {
+        cluster.onImportBegun =
+                () ->
+                        assertThatCode(() -> shell("touch -d yesterday disk"))
+                                .doesNotThrowAnyException();
+        shell(
+                "! ashlar volume import - v --api http://127.0.0.1:%s --size 4MiB --zero-rest < disk 2> said; grep -q 'modified while' said"
+                        .formatted(cluster.port()));
+        assertThat(cluster.changes).noneMatch(each -> each.contains("/finish"));
+    }
+
+    @Test
     @Tag("needs.root")
     void aBlockDeviceIsImportedOnlyWhileNothingWritesToIt() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "needs root");
@@ -425,6 +449,7 @@ class ImagesIT {
     @ParameterizedTest
     @CsvSource({
         "vmdk, web.vmdk, web-000001.vmdk",
+        "'vpc -o subformat=fixed,force_size=on', web.vhd, web_3F2504E0-4F89-41D3-9A0C-0305E82C3301.avhd",
         "vhdx, web.vhdx, web_3F2504E0-4F89-41D3-9A0C-0305E82C3301.avhdx"
     })
     void anImageWithASnapshotBesideItIsRefused(String format, String base, String delta)

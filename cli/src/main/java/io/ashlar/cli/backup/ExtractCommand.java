@@ -19,6 +19,7 @@ import io.ashlar.cli.common.DiskFileWriter;
 import io.ashlar.cli.common.Invocation;
 import io.ashlar.cli.common.OutputFiles;
 import io.ashlar.cli.common.PrivateFile;
+import io.ashlar.cli.common.ZeroRuns;
 import io.ashlar.cli.text.Progress;
 import io.ashlar.cli.text.Table;
 import io.ashlar.common.ByteSize;
@@ -236,24 +237,15 @@ final class ExtractCommand implements Runnable {
         writer.fsync(image.bytes());
     }
 
-    /** Leaves holes for slices of zeros, and returns how many bytes it has written. */
+    /** Leaves holes for runs of zeros, and returns how many bytes it has written. */
     private static int write(DiskFileWriter writer, long offset, byte[] bytes) throws IOException {
-        Payload data = Payload.of(bytes);
         int written = 0;
-        for (int start = 0, end; start < bytes.length; start = end + IndexPage.SLICE_BYTES) {
-            end = start;
-            while (end < bytes.length && !sliceAt(data, end).isZero()) {
-                end += sliceAt(data, end).length();
-            }
-            if (end > start) {
-                writer.write(offset + start, data.slice(start, end - start));
-                written += end - start;
+        for (var part : ZeroRuns.split(offset, Payload.of(bytes), IndexPage.SLICE_BYTES)) {
+            if (!part.isZero()) {
+                writer.write(part.offset(), part.data());
+                written += part.data().length();
             }
         }
         return written;
-    }
-
-    private static Payload sliceAt(Payload data, int offset) {
-        return data.slice(offset, Math.min(IndexPage.SLICE_BYTES, data.length() - offset));
     }
 }

@@ -6,6 +6,7 @@ import io.ashlar.backup.Futures;
 import io.ashlar.cli.client.RetryingClient;
 import io.ashlar.cli.client.SnapshotName;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.ZeroRuns;
 import io.ashlar.cli.text.Progress;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.data.Payload;
@@ -27,7 +28,7 @@ final class SnapshotReader {
     private static final int PIECES = 12;
 
     /** The shortest run of zero blocks that is passed on as zeros instead of data. */
-    private static final int ZEROS_MIN = 16;
+    private static final int ZERO_BYTES_MIN = 64 << 10;
 
     private record Piece(long offset, long length, Future<Optional<Payload>> data) {}
 
@@ -114,35 +115,13 @@ final class SnapshotReader {
         progress.at(piece.offset() + piece.length(), data == null ? 0 : piece.length());
     }
 
-    /** Passes data to the sink, with long runs of zero blocks as zeros. */
     private void give(long offset, Payload data) throws IOException {
-        int blocks = data.length() / Sizes.BLOCK_BYTES;
-        int given = 0;
-        int zeros = 0;
-        for (int block = 0; block <= blocks; block++) {
-            boolean isZero =
-                    block < blocks
-                            && data.slice(block * Sizes.BLOCK_BYTES, Sizes.BLOCK_BYTES).isZero();
-            if (isZero) {
-                zeros++;
-                continue;
+        for (ZeroRuns.Part part : ZeroRuns.split(offset, data, ZERO_BYTES_MIN)) {
+            if (part.isZero()) {
+                sink.zeros(part.offset(), part.data().length());
+            } else {
+                sink.data(part.offset(), part.data());
             }
-            if (zeros >= ZEROS_MIN) {
-                giveData(offset, data, given, block - zeros);
-                sink.zeros(
-                        offset + (long) (block - zeros) * Sizes.BLOCK_BYTES,
-                        (long) zeros * Sizes.BLOCK_BYTES);
-                given = block;
-            }
-            zeros = 0;
-        }
-        giveData(offset, data, given, blocks);
-    }
-
-    private void giveData(long offset, Payload data, int from, int to) throws IOException {
-        if (from < to) {
-            int at = from * Sizes.BLOCK_BYTES;
-            sink.data(offset + at, data.slice(at, (to - from) * Sizes.BLOCK_BYTES));
         }
     }
 }

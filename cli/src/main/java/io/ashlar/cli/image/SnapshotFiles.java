@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * Finds the delta disks of a virtual machine's snapshots. Their base image is intact, but lacks all
  * writes since the first snapshot, and does not record that.
  */
-final class SnapshotFiles {
+public final class SnapshotFiles {
     /** What VMware and Hyper-V append to the name of the base, in place of its extension. */
     private static final String DELTA_SUFFIX = "(-\\d{6}\\.vmdk|_[\\p{XDigit}-]{36}\\.avhdx?)";
 
@@ -21,7 +21,7 @@ final class SnapshotFiles {
     /**
      * @throws CliException if the image's directory has a delta disk of it
      */
-    static void requireNone(Path image) throws IOException {
+    public static void requireNone(Path image) throws IOException {
         Path directory = image.toAbsolutePath().resolveSibling("");
         String stem = String.valueOf(image.getFileName()).replaceFirst("\\.[^.]*$", "");
         Pattern delta = Pattern.compile(Pattern.quote(stem) + "(?i)" + DELTA_SUFFIX);

@@ -4,9 +4,11 @@ import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Shell;
 import io.ashlar.cli.image.DamagedImageException;
 import io.ashlar.cli.image.ImageLayout;
+import io.ashlar.cli.image.SnapshotFiles;
 import io.ashlar.cli.image.VhdFooter;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -113,6 +115,7 @@ record DiskImage(
                             + FormatCheck.OR_RAW);
         }
         check.require(ImportFormat.vhd);
+        SnapshotFiles.requireNone(image);
         tell("a fixed VHD image; its footer is left out");
         return new RawSource(
                 name,
@@ -122,6 +125,9 @@ record DiskImage(
                         BoundedInputStream.builder()
                                 .setInputStream(all)
                                 .setMaxCount(footer.bytes())
+                                // At its end, the source reports whether it was modified.
+                                .setOnMaxCount(
+                                        (_, _) -> all.transferTo(OutputStream.nullOutputStream()))
                                 .get());
     }
 

@@ -7,6 +7,7 @@ import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.StaleViewOption;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.ZeroRuns;
 import io.ashlar.cli.image.DamagedImageException;
 import io.ashlar.cli.image.OpenFiles;
 import io.ashlar.cli.image.SparseFile;
@@ -46,6 +47,9 @@ import tools.jackson.databind.JsonNode;
  * network leaves it for {@code --resume}.
  */
 final class Import {
+    /** Shorter runs of zeros cost less to send than the request that omitting them adds. */
+    private static final int ZERO_BYTES_MIN = 256 << 10;
+
     /**
      * The import's options.
      *
@@ -134,9 +138,17 @@ final class Import {
         };
     }
 
-    Result fromPipe(InputStream in) {
+    /**
+     * @param source the path of the input, which may be a redirected file or device
+     */
+    Result fromPipe(InputStream in, Path source) {
         try {
-            return from(in, "standard input", RawSource.UNKNOWN, null, null);
+            return from(
+                    unchanged(in, source, OpenFiles.of(source)),
+                    "standard input",
+                    RawSource.UNKNOWN,
+                    null,
+                    null);
         } catch (IOException e) {
             throw CliException.failed("cannot read standard input: " + Reason.of(e));
         }
@@ -415,9 +427,9 @@ final class Import {
         long came = in instanceof SparseStream disk ? disk.skip(start) : 0;
         byte[] last = new byte[0];
         while (true) {
+            // An interrupted import of the same file has written nothing into its holes.
             long zeros = in instanceof SparseStream disk ? disk.skipZeros() : 0;
             if (zeros > 0) {
-                writeZeros(writer, came, zeros);
                 came += zeros;
                 continue;
             }
@@ -442,18 +454,17 @@ final class Import {
                 }
                 throw new WireFormatException(tooLong(end));
             }
-            Payload data = Payload.of(piece).slice(0, padded);
-            if (data.isZero()) {
-                writeZeros(writer, position, padded);
-            } else {
-                writer.data(position, data);
-            }
+            write(writer, position, Payload.of(piece).slice(0, padded));
         }
     }
 
-    private void writeZeros(VolumeWriter writer, long offset, long length) {
-        if (wanted.resume()) { // a new volume reads as zeros anyway
-            writer.zeros(offset, length);
+    private void write(VolumeWriter writer, long offset, Payload piece) {
+        for (ZeroRuns.Part part : ZeroRuns.split(offset, piece, ZERO_BYTES_MIN)) {
+            if (!part.isZero()) {
+                writer.data(part.offset(), part.data());
+            } else if (wanted.resume()) { // a new volume reads as zeros anyway
+                writer.zeros(part.offset(), part.data().length());
+            }
         }
     }
 

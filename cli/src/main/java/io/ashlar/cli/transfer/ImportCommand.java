@@ -146,7 +146,8 @@ public final class ImportCommand implements Runnable {
         boolean isStandardInput = file.equals("-");
         Path source = Path.of(isStandardInput ? "/dev/stdin" : file);
         try (var _ = QemuLock.hold(source, isStandardInput ? "standard input" : file)) {
-            Import.Result result = isStandardInput ? job.fromPipe(System.in) : job.fromFile(source);
+            Import.Result result =
+                    isStandardInput ? job.fromPipe(System.in, source) : job.fromFile(source);
             connection.print(result.answer(), result::text);
         }
     }

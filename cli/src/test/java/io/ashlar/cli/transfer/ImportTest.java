@@ -166,7 +166,7 @@ class ImportTest {
         assertThat(Arrays.mismatch(cluster.imported, expected)).isEqualTo(-1);
 
         cluster.importedBytes = 4096 * random.nextInt(3000);
-        Arrays.fill(cluster.imported, (int) cluster.importedBytes, 12 * MIB, (byte) 7);
+        Arrays.fill(cluster.imported, (int) cluster.importedBytes, 12 * MIB, (byte) 0);
         assertThat(cluster.ashlar("volume", "import", file.toString(), "v", "--resume")).isZero();
         assertThat(Arrays.mismatch(cluster.imported, expected)).isEqualTo(-1);
     }
@@ -183,6 +183,22 @@ class ImportTest {
         long before = bytesReadByThisThread();
         assertThat(cluster.ashlar("volume", "import", file.toString(), "v")).isZero();
         assertThat(bytesReadByThisThread() - before).isBetween(3L * MIB, 64L * MIB);
+
+        cluster.importedBytes = 101 * MIB;
+        cluster.imported[200 * MIB] = 7;
+        assertThat(cluster.ashlar("volume", "import", file.toString(), "v", "--resume")).isZero();
+        assertThat(cluster.imported[200 * MIB]).as("a resume writes no holes").isEqualTo((byte) 7);
+    }
+
+    /** Protects the import of a fragmented image, and later copies of its volume. */
+    @Test
+    void longRunsOfZerosAreNotSent() throws IOException {
+        Arrays.fill(disk, 4096, MIB - 4096, (byte) 0);
+        Path file = Files.write(files.resolve("disk.img"), disk);
+        cluster.onImportBegun = () -> cluster.imported[MIB / 2] = 7;
+        assertThat(cluster.ashlar("volume", "import", file.toString(), "v")).isZero();
+        disk[MIB / 2] = 7;
+        assertThat(Arrays.mismatch(cluster.imported, disk)).isEqualTo(-1);
     }
 
     private static long bytesReadByThisThread() throws IOException {
