@@ -165,7 +165,7 @@ class ImportTest {
         assertThat(cluster.ashlar("volume", "import", file.toString(), "v")).isZero();
         assertThat(Arrays.mismatch(cluster.imported, expected)).isEqualTo(-1);
 
-        cluster.importedBytes = 4096 * random.nextInt(3000);
+        cluster.importedBytes = 4096L * random.nextInt(3000);
         Arrays.fill(cluster.imported, (int) cluster.importedBytes, 12 * MIB, (byte) 0);
         assertThat(cluster.ashlar("volume", "import", file.toString(), "v", "--resume")).isZero();
         assertThat(Arrays.mismatch(cluster.imported, expected)).isEqualTo(-1);
