@@ -113,7 +113,7 @@ public final class ControlAccess {
      */
     public ControlState viewWith(Predicate<ControlState> hasIt) {
         ControlState local = newest();
-        return isInTouch() && hasIt.test(local) ? local : current();
+        return hasIt.test(local) ? local : current();
     }
 
     /**

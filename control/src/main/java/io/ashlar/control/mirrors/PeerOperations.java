@@ -147,13 +147,15 @@ public record PeerOperations(ControlAccess control, MirrorServices services) {
 
     /** Compressed; see {@link Window#parse} for the ranges. */
     public byte[] data(Caller.OfPeer caller, PeerClient.Remote wanted, String ranges) {
+        // A node without a leader refuses, so that the peer asks another one.
         ControlState state =
                 control.viewWith(view ->
-                        view.mirrors()
-                                .withId(wanted.mirror())
-                                .flatMap(mirror ->
-                                        offered(view, mirror, wanted.point(), wanted.key()))
-                                .isPresent());
+                        control.isInTouch()
+                                && view.mirrors()
+                                        .withId(wanted.mirror())
+                                        .flatMap(mirror ->
+                                                offered(view, mirror, wanted.point(), wanted.key()))
+                                        .isPresent());
         PointReader.Local volume = volume(state, caller, wanted, wanted.point());
         return Window.compress(
                 services.reader().read(volume, Window.parse(ranges, volume.snapshot().bytes())));
