@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -29,7 +30,7 @@ public final class DiskFileWriter implements Closeable {
     private static final long FSYNC_BYTES = 256L << 20;
 
     public interface Listener {
-        /** The file is on stable storage up to this position. */
+        /** The file is on stable storage up to this position. Calls are in order, on any thread. */
         void onFsynced(long position) throws IOException;
     }
 
@@ -37,7 +38,7 @@ public final class DiskFileWriter implements Closeable {
     private final FileChannel direct;
     private final Listener listener;
     private final ExecutorService threads =
-            Executors.newFixedThreadPool(WRITES_MAX, Thread.ofPlatform().daemon().factory());
+            Executors.newFixedThreadPool(WRITES_MAX + 1, Thread.ofPlatform().daemon().factory());
     private final Deque<Future<?>> writes = new ArrayDeque<>();
 
     /**
@@ -51,6 +52,7 @@ public final class DiskFileWriter implements Closeable {
                             .alignedSlice(Sizes.BLOCK_BYTES));
 
     private long unsyncedBytes;
+    private Future<?> lastFsync = CompletableFuture.completedFuture(null);
 
     /** Opens an existing file, and extends it to this size with a hole. */
     public DiskFileWriter(Path file, long bytes, Listener listener) throws IOException {
@@ -91,7 +93,7 @@ public final class DiskFileWriter implements Closeable {
                 }));
         unsyncedBytes += data.length();
         if (unsyncedBytes >= FSYNC_BYTES) {
-            fsync(offset + data.length());
+            startFsync(offset + data.length());
         }
     }
 
@@ -99,12 +101,23 @@ public final class DiskFileWriter implements Closeable {
      * Returns when all writes are on stable storage, and the listener has been told this position.
      */
     public void fsync(long position) throws IOException {
+        startFsync(position);
+        await(lastFsync);
+    }
+
+    /** Later writes do not wait for it, so that the source stays busy. */
+    private void startFsync(long position) throws IOException {
+        await(lastFsync);
         while (!writes.isEmpty()) {
             await(writes.remove());
         }
-        buffered.force(false);
         unsyncedBytes = 0;
-        listener.onFsynced(position);
+        lastFsync =
+                threads.submit(() -> {
+                    buffered.force(false);
+                    listener.onFsynced(position);
+                    return null;
+                });
     }
 
     private static void await(Future<?> write) throws IOException {

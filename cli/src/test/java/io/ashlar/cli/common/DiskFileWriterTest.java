@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A file gets exactly what was written, whether through the page cache or directly. */
@@ -43,6 +45,31 @@ class DiskFileWriterTest {
         }
         assertThat(seen).hasSize(1);
         assertThat(Arrays.mismatch(seen.getFirst(), expected)).isEqualTo(-1);
+    }
+
+    /** Protects the rate of a long export, and the errors of its checkpoints. */
+    @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void writesContinueDuringACheckpointWhoseFailureIsReported() throws IOException {
+        var written = new CompletableFuture<Void>();
+        List<Long> checkpoints = new ArrayList<>();
+        DiskFileWriter.Listener failing =
+                position -> {
+                    written.join();
+                    checkpoints.add(position);
+                    throw new IOException("no checkpoint");
+                };
+        long bytes = 300L << 20;
+        Payload piece = Payload.zeros(1 << 20);
+        try (var writer =
+                new DiskFileWriter(Files.createFile(directory.resolve("disk")), bytes, failing)) {
+            for (long at = 0; at < bytes; at += piece.length()) {
+                writer.write(at, piece);
+            }
+            written.complete(null);
+            assertThatThrownBy(() -> writer.fsync(bytes)).hasMessage("no checkpoint");
+        }
+        assertThat(checkpoints).containsExactly(256L << 20);
     }
 
     @Test
