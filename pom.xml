@@ -4,7 +4,7 @@
 
   <groupId>io.ashlar</groupId>
   <artifactId>ashlar</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
   <name>Ashlar</name>
   <description>A replicated block store for a rack of ordinary servers.</description>

@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <parent>
-    <groupId>io.ashlar</groupId><artifactId>ashlar</artifactId><version>0.7.0</version>
+    <groupId>io.ashlar</groupId><artifactId>ashlar</artifactId><version>0.8.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>ashlar-csi</artifactId>

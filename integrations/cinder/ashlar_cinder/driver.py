@@ -60,7 +60,7 @@ def _limits(volume_type_id: str | None, size_gib: int) -> dict[str, int]:
 class AshlarDriver(driver.VolumeDriver):
     """One pool of one Ashlar project, over one protocol. Cinder calls it from many threads."""
 
-    VERSION = "0.7.0"
+    VERSION = "0.8.0"
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

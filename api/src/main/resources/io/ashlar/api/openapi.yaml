@@ -28,7 +28,7 @@ info:
     parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
     body.
   version: 1.19.0
-  x-ashlar-release: 0.7.0
+  x-ashlar-release: 0.8.0
   license:
     name: Apache License 2.0
     identifier: Apache-2.0

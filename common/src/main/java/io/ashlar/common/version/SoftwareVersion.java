@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
  * The version of this build. A package has its own, which {@code bin/package} adds as a resource.
  */
 public final class SoftwareVersion {
-    private static final String RELEASE = "0.7.0";
+    private static final String RELEASE = "0.8.0";
 
     public static final String CURRENT = read();
 
