@@ -49,6 +49,11 @@ find_mdbook() {
     fi
 }
 
+# Whether a test can have its own network namespace.
+can_isolate() {
+    [ "$(id -u)" = 0 ] && PATH=$PATH:/usr/sbin:/sbin command -v ip > /dev/null && unshare --net true 2> /dev/null
+}
+
 # Free MiB of the disk of a directory.
 free_mib() {
     df --output=avail -m "$1" | tail -1 | tr -d ' '

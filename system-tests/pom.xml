@@ -9,6 +9,8 @@
   <properties>
     <!-- The cluster tests need Debian's initiators, and minutes: bin/test asks for them with -Psystem. -->
     <system.tests.skip>true</system.tests.skip>
+    <!-- Classes at a time. More than one need root, for their network namespaces. -->
+    <system.tests.forks>1</system.tests.forks>
     <system.tests.heap>1g</system.tests.heap>
     <!-- Added to every port, so that a cluster at the standard ports is not in the way. -->
     <system.tests.portOffset>11000</system.tests.portOffset>
@@ -56,11 +58,17 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <skipITs>${system.tests.skip}</skipITs>
+          <forkCount>${system.tests.forks}</forkCount>
+          <reuseForks>false</reuseForks>
+          <runOrder>alphabetical</runOrder>
+          <!-- The output of concurrent classes would be mixed. -->
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <!-- Starts the JVM in a network namespace without a default route. -->
           <jvm>${project.basedir}/src/test/isolated/bin/java</jvm>
           <environmentVariables><JAVA_HOME>${java.home}</JAVA_HOME></environmentVariables>
           <argLine>${argLine} ${ashlar.jvm.flags} ${ashlar.test.flags} -Xmx${system.tests.heap}</argLine>
           <systemPropertyVariables>
+            <ashlar.fork>fork${surefire.forkNumber}</ashlar.fork>
             <ashlar.home>${project.basedir}/..</ashlar.home>
             <ashlar.portOffset>${system.tests.portOffset}</ashlar.portOffset>
             <ashlar.target>${project.build.directory}</ashlar.target>

@@ -9,7 +9,7 @@ from pathlib import Path
 from .catalog import Catalog, Suite
 from .changes import Selection, Step
 from .git import Git, GitError
-from .results import DEFAULT, EXIT, WHOLE, Result, Results, Run, is_done
+from .results import DEFAULT, EXIT, WHOLE, Result, Results, Run, is_done, read_reports
 from .sources import Sources
 
 # The line of a class's phases that has the CPU time of the whole machine, divided by its cores.
@@ -26,12 +26,20 @@ class Commands:
 
     def _collect(self) -> None:
         """A report counts as a pass only if no file has changed since its run began."""
-        reports = self._results.new_reports(self._root, self._sources.modules)
+        reports = self._results.unknown([
+            replace(report, run=part)
+            for report in read_reports(self._root, self._sources.modules)
+            for part in report.run.parts()
+            if part == report.run or report.name in self._classes(part.suite)
+        ])
         try:
             changed = self._git.last_change() if reports else 0
         except GitError:  # no run is resumed then
             changed = 0
         self._results.add([replace(each, passed=each.passed and each.run.began_after(changed)) for each in reports])
+
+    def _classes(self, suite: str) -> set[str]:
+        return self._catalog.classes(self._catalog.suites[suite]) if suite in self._catalog.suites else set()
 
     def suites(self) -> None:
         for suite in self._catalog.suites.values():
@@ -52,26 +60,41 @@ class Commands:
             if resume:
                 raise
             tree = commit = "unknown"
-        passed = self._results.passed(name, variant, tree) if resume else set()
-        left_out = (passed - {WHOLE, EXIT}) | ({test.name for test in self._sources.tests()} - only if only else set())
+        passed = {each: self._results.passed(each, variant, tree) if resume else set() for each in name.split(",")}
+        left = [each for each in passed if not is_done(passed[each], only)]
+        left_out = {test for each in left for test in passed[each]} - {WHOLE, EXIT}
+        if len(left) > 1:  # a class may be in several
+            left_out -= {test for each in left for test in self._classes(each) - passed[each]}
+        if only:
+            left_out |= {test.name for test in self._sources.tests()} - only
         # The first line is Maven's default, which the file replaces.
         lines = ["**/*$*", *(name.replace(".", "/") + ".java" for name in sorted(left_out))]
         excludes.write_text("\n".join(lines) + "\n", encoding="utf-8")
-        if not is_done(passed, only):
-            print(Run(name, variant, tree, commit, started).id())
+        if left:
+            print(Run(",".join(left), variant, tree, commit, started).id())
 
     def end(self, run: Run, passed: bool, seconds: float, is_whole: bool) -> None:
+        """Suites that ran together are each judged, and timed, by their classes."""
         self._collect()
         try:
             is_unchanged = self._git.tree() == run.tree and run.began_after(self._git.last_change())
         except GitError:
             return
-        if is_unchanged:
-            names = [EXIT, WHOLE] if is_whole else [EXIT]
-            self._results.add([Result(run, name, passed, seconds) for name in names])
-        else:
+        if not is_unchanged:
             print(f"files changed while '{run.suite}' ran, so its results are not remembered")
-            self._results.add([replace(result, passed=False) for result in self._results.all if result.run == run])
+        for part in run.parts():
+            classes = [result for result in self._results.all if result.run == part]
+            verdict, time = passed, seconds
+            if part != run:
+                verdict = passed and all(result.passed for result in classes)
+                time = sum(result.seconds for result in classes)
+                failed = " ".join(result.name.rpartition(".")[2] for result in classes if not result.passed)
+                print(f"  {part.suite:<13}{time / 60:4.0f} min in its classes{failed and '; not passed: '}{failed}")
+            if is_unchanged:
+                names = [EXIT, WHOLE] if is_whole else [EXIT]
+                self._results.add([Result(part, name, verdict, time) for name in names])
+            else:
+                self._results.add([replace(result, passed=False) for result in classes])
 
     def _minutes(self, step: Step) -> float:
         """By the classes' last times on this machine; for the others, by their share of the suite's time."""

@@ -2,7 +2,7 @@
 
 import json
 from collections.abc import Set
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from datetime import UTC, datetime
 from pathlib import Path
 from xml.etree import ElementTree
@@ -19,7 +19,7 @@ DEFAULT = "default"
 class Run:
     """One start of a suite. Maven copies its id into each JUnit report, so reports outlive a killed run."""
 
-    suite: str
+    suite: str  # or several, separated by commas, whose classes run together
     variant: str  # DEFAULT or a digest of the options, and what the machine lacks
     tree: str
     commit: str
@@ -27,6 +27,9 @@ class Run:
 
     def id(self) -> str:
         return "/".join(asdict(self).values())
+
+    def parts(self) -> list["Run"]:
+        return [replace(self, suite=suite) for suite in self.suite.split(",")]
 
     def began_after(self, time: float) -> bool:
         return datetime.fromisoformat(self.started).replace(tzinfo=UTC).timestamp() >= time
@@ -60,6 +63,11 @@ def read_report(file: Path) -> Result | None:
     return Result(Run.parse(run.attrib["value"]), name, passed, seconds, read_phases(file.with_name(name + ".phases")))
 
 
+def read_reports(root: Path, modules: list[str]) -> list[Result]:
+    files = (file for module in modules for file in (root / module).glob("target/*-reports/TEST-*.xml"))
+    return [report for report in map(read_report, files) if report]
+
+
 def read_phases(file: Path) -> dict[str, float]:
     """The system tests write a line for each phase: its seconds, a space, and its name."""
     lines = file.read_text(encoding="utf-8").splitlines() if file.exists() else []
@@ -85,10 +93,9 @@ class Results:
                 out.write("\n" + "\n".join(lines))
             self.all += results
 
-    def new_reports(self, root: Path, modules: list[str]) -> list[Result]:
+    def unknown(self, results: list[Result]) -> list[Result]:
         known = {(result.run, result.name) for result in self.all}
-        files = (file for module in modules for file in (root / module).glob("target/*-reports/TEST-*.xml"))
-        return [report for report in map(read_report, files) if report and (report.run, report.name) not in known]
+        return [result for result in results if (result.run, result.name) not in known]
 
     def in_order(self) -> list[Result]:
         return sorted(self.all, key=lambda result: result.run.started)

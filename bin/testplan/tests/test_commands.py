@@ -78,6 +78,25 @@ class CommandsTest(unittest.TestCase):
         self.assertEqual(["p/AIT.java"], self.excluded())
         self.assertIn("1 of 2 classes passed", self.call("status"))
 
+    def test_suites_that_run_together_are_judged_and_resumed_separately(self):
+        tagged = "".join(f'suites.{name} = {{kind = "system", minutes = 1}}\n' for name in ("mirror", "backup"))
+        self.write("bin/suites.toml", SUITES + tagged)
+        for name, tag in (("MirrorIT", "mirror"), ("BackupIT", "backup"), ("NbdIT", "backup")):
+            self.write(f"cli/src/test/java/p/{name}.java", f'@Tag("{tag}")\nclass {name}')
+
+        def begin():
+            return self.call("begin", "mirror,backup", [], [], set(), True, self.directory / "excludes")
+
+        run = begin()
+        self.report(run, "MirrorIT")
+        self.report(run, "BackupIT")
+        self.report(run, "NbdIT", failures=1)
+        self.assertRegex(self.end(run), r"mirror +20 min in its classes\n +backup +40 min .*; not passed: NbdIT$")
+        self.assertRegex(self.call("status"), r"mirror .* passed\nbackup .* never +FAILED; 1 of 2 classes")
+
+        self.assertEqual("backup", Run.parse(begin()).suite)
+        self.assertEqual(["p/BackupIT.java"], self.excluded())
+
     def test_a_class_that_failed_or_skipped_a_test_runs_again(self):
         run = self.begin()
         self.report(run, "AIT", failures=1)

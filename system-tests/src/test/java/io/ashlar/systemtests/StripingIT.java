@@ -8,14 +8,12 @@ import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /** Every volume lies on every node, so that every large transfer is served by all of them. */
-@Order(30)
 @ExtendWith(WithCluster.class)
 @Tag("cluster")
 final class StripingIT {

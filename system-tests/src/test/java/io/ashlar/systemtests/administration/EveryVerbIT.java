@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -28,7 +27,6 @@ import tools.jackson.databind.JsonNode;
  * Every verb of the {@code ashlar} command on a real cluster. Whoever adds a verb adds it here: the
  * test fails for those that the completion script knows and nobody ran.
  */
-@Order(85)
 @Tag("interfaces")
 @Tag("needs.gcc")
 @Tag("needs.libc6-dev")

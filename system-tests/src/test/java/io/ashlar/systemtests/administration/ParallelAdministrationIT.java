@@ -19,13 +19,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Parallel clients of the API, such as a CSI driver, get no errors and do not disturb hosts. */
-@Order(30)
 @ExtendWith(WithCluster.class)
 @Tag("cluster")
 final class ParallelAdministrationIT {

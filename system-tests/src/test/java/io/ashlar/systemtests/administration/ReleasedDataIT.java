@@ -32,7 +32,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +43,6 @@ import tools.jackson.databind.JsonNode;
  * migration, after a recovery, without one of their nodes, and after a split. Their backups
  * restore. {@link DataSet} supplies the data.
  */
-@Order(20)
 @Tag("needs.zstd")
 final class ReleasedDataIT {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));

@@ -1,7 +1,6 @@
 package io.ashlar.systemtests.cluster;
 
 import java.nio.file.Path;
-import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -9,15 +8,11 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /**
- * Gives tests one healthy cluster, shared by all of them: each starts where the one before left
- * off, as clusters live, but for its volumes: comparing all copies takes long. One that was left
- * broken is replaced. A failure shows the nodes' logs.
+ * Gives the tests of a class one healthy cluster. Each test starts where the one before left off,
+ * and a cluster that was left broken is replaced. A failure shows the nodes' logs.
  */
 public final class WithCluster
-        implements BeforeEachCallback,
-                AfterAllCallback,
-                ParameterResolver,
-                TestExecutionExceptionHandler {
+        implements BeforeEachCallback, ParameterResolver, TestExecutionExceptionHandler {
     private static final ExtensionContext.Namespace NAMESPACE =
             ExtensionContext.Namespace.create(WithCluster.class);
 
@@ -29,16 +24,6 @@ public final class WithCluster
             System.out.println("starting a cluster in " + cluster.directory());
             cluster.destroy();
             cluster.start();
-        }
-    }
-
-    @Override
-    public void afterAll(ExtensionContext context) throws Exception {
-        DevCluster cluster = cluster(context);
-        if (healthy(cluster)) {
-            cluster.deleteVolumes();
-        } else {
-            cluster.destroy();
         }
     }
 
@@ -75,7 +60,7 @@ public final class WithCluster
                         _ ->
                                 new DevCluster(
                                         Path.of(System.getProperty("ashlar.home")),
-                                        Path.of(System.getProperty("ashlar.target"), "cluster"),
+                                        Forks.path("cluster"),
                                         Integer.getInteger("ashlar.portOffset", 0)),
                         DevCluster.class);
     }

@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -33,7 +32,6 @@ import tools.jackson.databind.JsonNode;
  * protocol. A real API server enforces the chart's permissions. Each step builds on the previous
  * ones.
  */
-@Order(3)
 @Tag("kubernetes")
 @Tag("needs.root")
 @Tag("needs.micromamba")

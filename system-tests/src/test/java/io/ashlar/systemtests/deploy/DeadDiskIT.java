@@ -39,7 +39,7 @@ final class DeadDiskIT {
 
     @BeforeAll
     static void installAndStartTheLoad() throws Exception {
-        cluster = new InstalledCluster(SERVERS, 1, 2, 1);
+        cluster = InstalledCluster.shared(SERVERS);
         assertThat(ssh("umask; systemctl show -P RequiresMountsFor ashlar"))
                 .startsWith("0027")
                 .doesNotContain("/srv");

@@ -25,7 +25,7 @@ final class FullStopIT {
         Path old = release.deb();
         Path current = Packages.build().deb();
         try (Servers servers = new Servers()) {
-            var cluster = new InstalledCluster(servers, release, 1, 1, 0);
+            var cluster = InstalledCluster.install(servers, release, 1, 1, 0);
             try (HostLoad load = new HostLoad(cluster)) {
                 load.awaitProgress();
                 load.finish();

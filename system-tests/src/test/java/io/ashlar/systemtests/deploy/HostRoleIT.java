@@ -29,7 +29,7 @@ final class HostRoleIT {
 
     @BeforeAll
     static void boot() throws Exception {
-        cluster = new InstalledCluster(SERVERS, 1, 1, 1);
+        cluster = InstalledCluster.shared(SERVERS);
         host = SERVERS.bootVirtualMachine("app", 9);
         linux = new FioHost(SERVERS, host);
         cluster.ansible().host(host);

@@ -2,6 +2,7 @@ package io.ashlar.systemtests.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.systemtests.cluster.Forks;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.deploy.Servers.Server;
@@ -32,22 +33,53 @@ final class InstalledCluster {
     private String target;
 
     /**
-     * Root's umask on the servers is 027, as hardening guides recommend, and the nodes' ids are
-     * quoted, as people often do.
+     * This build, with two data disks in node 2 and one in the others. It is installed once for
+     * each package, and every caller gets a copy of that installation.
+     */
+    static InstalledCluster shared(Servers servers) throws IOException, InterruptedException {
+        var release = new Release(Packages.HOME, Packages.build().deb());
+        int[] diskCounts = {1, 2, 1};
+        Path saved = Packages.TARGET.resolve("installed");
+        Path stamp = saved.resolve("made-from");
+        String madeFrom = release.deb() + " " + Files.getLastModifiedTime(release.deb());
+        try (var _ = Forks.lock("installed", false)) {
+            if (!Files.exists(stamp) || !Files.readString(stamp).equals(madeFrom)) {
+                try (Servers first = new Servers()) {
+                    install(first, release, diskCounts);
+                    first.closeAndSave(saved);
+                }
+                Files.writeString(stamp, madeFrom);
+            }
+            servers.restore(saved);
+        }
+        var cluster = new InstalledCluster(servers, release, diskCounts);
+        cluster.awaitHealthy();
+        return cluster;
+    }
+
+    /**
+     * Installs a release with its own playbooks. Later runs use this tree's playbooks.
      *
      * @param diskCounts the data disks of each node, or 0 for a witness; each has one spare in
      *     addition
      */
-    InstalledCluster(Servers servers, int... diskCounts) throws IOException, InterruptedException {
-        this(servers, new Release(Packages.HOME, Packages.build().deb()), diskCounts);
+    static InstalledCluster install(Servers servers, Release release, int... diskCounts)
+            throws IOException, InterruptedException {
+        servers.prepare();
+        var cluster = new InstalledCluster(servers, release, diskCounts);
+        cluster.ansible.usePlaybooksOf(release.sources());
+        cluster.ansible.play("install.yml").orThrow();
+        cluster.ansible.usePlaybooksOf(Packages.HOME);
+        return cluster;
     }
 
-    /** Installs a release with its own playbooks. Later runs use this tree's playbooks. */
-    InstalledCluster(Servers servers, Release release, int... diskCounts)
+    /**
+     * Boots the servers. Root's umask on them is 027, as hardening guides recommend, and the nodes'
+     * ids are quoted, as people often do.
+     */
+    private InstalledCluster(Servers servers, Release release, int... diskCounts)
             throws IOException, InterruptedException {
         this.servers = servers;
-
-        servers.prepare();
         ansible = new Ansible(servers);
         for (int id = 1; id <= diskCounts.length; id++) {
             int count = diskCounts[id - 1];
@@ -68,9 +100,6 @@ final class InstalledCluster {
         ansible.set(
                 "ashlar_volumes",
                 List.of(Map.of("name", "load", "size", "16MiB", "any_host", true)));
-        ansible.usePlaybooksOf(release.sources());
-        ansible.play("install.yml").orThrow();
-        ansible.usePlaybooksOf(Packages.HOME);
     }
 
     Ansible ansible() {

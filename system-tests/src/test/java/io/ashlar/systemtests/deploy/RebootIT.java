@@ -37,10 +37,7 @@ final class RebootIT {
 
     @BeforeAll
     static void install() throws Exception {
-        cluster = new InstalledCluster(SERVERS, 1, 1, 1);
-        for (int node : NODES) {
-            SERVERS.mountDisksAtBoot(cluster.node(node));
-        }
+        cluster = InstalledCluster.shared(SERVERS);
         webhook = HttpServer.create(new InetSocketAddress(Servers.TEST_ADDRESS, 0), 0);
         webhook.createContext(
                 "/",

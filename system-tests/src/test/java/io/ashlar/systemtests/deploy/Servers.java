@@ -1,5 +1,6 @@
 package io.ashlar.systemtests.deploy;
 
+import io.ashlar.systemtests.cluster.Forks;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.TestNetworks;
 import io.ashlar.systemtests.cluster.Waiting;
@@ -64,7 +65,7 @@ final class Servers implements AutoCloseable {
 
     private final Path image =
             Path.of(System.getProperty("ashlar.servers", Packages.TARGET + "/servers"));
-    private final Path directory = Packages.TARGET.resolve("deploy");
+    private final Path directory = Forks.path("deploy");
     private final Deque<Step> cleanUp = new ArrayDeque<>();
     private final Map<Server, List<String>> commands = new HashMap<>();
     private final Map<Server, Process> machines = new HashMap<>();
@@ -75,11 +76,35 @@ final class Servers implements AutoCloseable {
 
     /** Makes the network and an SSH key. */
     void prepare() throws IOException, InterruptedException {
-        TestNetworks.requireNoDefaultRoute();
         run(SCRIPTS.resolve("build").toString(), image.toString());
         run("rm", "-rf", "--one-file-system", directory.toString());
         Files.createDirectories(directory);
         run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key().toString());
+        makeNetwork();
+    }
+
+    /** Like {@link #prepare}, but {@link #boot} then uses the disks that were saved. */
+    void restore(Path saved) throws IOException, InterruptedException {
+        copy(saved, directory);
+        makeNetwork();
+    }
+
+    /** Powers all servers off, and copies their system and data disks. */
+    void closeAndSave(Path saved) throws IOException, InterruptedException {
+        for (Server server : machines.keySet()) {
+            mountDisksAtBoot(server);
+        }
+        close();
+        copy(directory, saved);
+    }
+
+    private static void copy(Path from, Path to) throws IOException, InterruptedException {
+        run("rm", "-rf", "--one-file-system", to.toString());
+        run("cp", "-a", "--sparse=always", from.toString(), to.toString());
+    }
+
+    private void makeNetwork() throws IOException, InterruptedException {
+        TestNetworks.requireNoDefaultRoute();
         namespace(SWITCH);
         ip("-n " + SWITCH + " link add bridge0 type bridge");
         ip("-n " + SWITCH + " link set bridge0 up");
@@ -111,6 +136,9 @@ final class Servers implements AutoCloseable {
 
     private Path install(String name) throws IOException, InterruptedException {
         Path root = directory.resolve(name);
+        if (Files.exists(root)) {
+            return root;
+        }
         run("cp", "-a", image.resolve("root").toString(), root.toString());
         Path ssh = Files.createDirectories(root.resolve("root/.ssh"));
         Files.copy(directory.resolve("key.pub"), ssh.resolve("authorized_keys"));
@@ -247,7 +275,7 @@ final class Servers implements AutoCloseable {
         Waiting.until(server.name() + " is off", TIMEOUT, () -> !machine.isAlive());
     }
 
-    void mountDisksAtBoot(Server server) throws IOException, InterruptedException {
+    private void mountDisksAtBoot(Server server) throws IOException, InterruptedException {
         ssh(server, MOUNT_AT_BOOT).orThrow();
     }
 

@@ -41,7 +41,7 @@ final class SystemDisksLostIT {
             set -e
             systemctl disable --now ashlar
             dpkg --purge ashlar
-            umount /srv/ashlar/disk1
+            umount /srv/ashlar/disk*
             sed -i /ashlar/d /etc/fstab
             rm -rf /srv/ashlar /etc/ashlar /var/lib/ashlar /etc/systemd/system/ashlar.service.d
             systemctl daemon-reload
@@ -53,7 +53,7 @@ final class SystemDisksLostIT {
     @Test
     void theServiceRunsAgainAndReadsEncryptedData() throws Exception {
         try (Servers servers = new Servers()) {
-            cluster = new InstalledCluster(servers, 1, 1, 1);
+            cluster = InstalledCluster.shared(servers);
             String checksum =
                     cluster.ssh(
                             1,

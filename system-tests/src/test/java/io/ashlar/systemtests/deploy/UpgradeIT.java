@@ -37,7 +37,7 @@ final class UpgradeIT {
         Release previous = Release.build(ReleasedVersion.newest());
         older = previous.deb();
         newer = Packages.build().deb();
-        cluster = new InstalledCluster(SERVERS, previous, 1, 1, 1);
+        cluster = InstalledCluster.install(SERVERS, previous, 1, 1, 1);
         olderFormats = cluster.ashlar("status").path("formats");
         load = new HostLoad(cluster);
     }

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -33,7 +32,6 @@ import tools.jackson.databind.JsonNode;
  * A pattern that hosts write to an encrypted volume is in no file of any node, nor is a host's
  * secret; and without the key the volume stays closed, and opens again with it.
  */
-@Order(91)
 @Tag("volumes")
 final class EncryptionIT {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));

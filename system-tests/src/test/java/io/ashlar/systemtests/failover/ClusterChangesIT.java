@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -25,7 +24,6 @@ import tools.jackson.databind.JsonNode;
  * is away for long, and a scrub outlives its leader. In a cluster of its own, since it ends with
  * more nodes than the others expect.
  */
-@Order(78)
 @Tag("cluster")
 final class ClusterChangesIT {
     private static final int GROUPS = 64;

@@ -13,7 +13,6 @@ import io.ashlar.systemtests.multipath.StallingLink;
 import io.ashlar.systemtests.nvme.NvmeController;
 import java.time.Duration;
 import java.util.Arrays;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -24,7 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A host abandons a path with a write of OLD on it, and writes OLD and then NEW on another. When
  * the network delivers the first write after all, NEW stays.
  */
-@Order(41)
 @ExtendWith(WithCluster.class)
 @Tag("failover")
 final class DelayedWriteIT {

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A multipath host keeps its data and goes on while nodes die, its own ingress among them. */
-@Order(50)
 @ExtendWith(WithCluster.class)
 @Tag("failover")
 final class FailoverIT {

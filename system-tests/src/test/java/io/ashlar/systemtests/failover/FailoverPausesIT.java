@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * How long a multipath host waits when the owner of its volume is killed, over many kills, with
  * what each part of the fail-over took (ADR 8). {@code -Dashlar.kills=200} for a long run.
  */
-@Order(55)
 @ExtendWith(WithCluster.class)
 @Tag("failover")
 final class FailoverPausesIT {

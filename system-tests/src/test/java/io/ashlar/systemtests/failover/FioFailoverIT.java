@@ -6,14 +6,12 @@ import io.ashlar.systemtests.referee.FioLoad;
 import io.ashlar.systemtests.referee.NbdServer;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** fio through a node that stays up sees no error while the others die, one after the other. */
-@Order(45)
 @ExtendWith(WithCluster.class)
 @Tag("failover")
 @Tag("needs.fio")

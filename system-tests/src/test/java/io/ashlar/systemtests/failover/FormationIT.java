@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Seven nodes that start at once form a cluster while other threads keep every core busy, so that
  * joins time out and overlap with elections. {@code -Dashlar.formations} sets the number of rounds.
  */
-@Order(78)
 @Tag("cluster")
+@Isolated
 final class FormationIT {
     private static final int NODES = 7;
 

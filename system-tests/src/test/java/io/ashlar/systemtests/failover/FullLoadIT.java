@@ -16,17 +16,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import tools.jackson.databind.JsonNode;
 
 /**
  * Load alone causes no failover with the default timers. {@code -Dashlar.minutes=60} for a long
  * run.
  */
-@Order(6)
 @Tag("failover")
+@Isolated
 final class FullLoadIT {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
     private static final Path DIRECTORY = Path.of(System.getProperty("ashlar.target"), "full-load");

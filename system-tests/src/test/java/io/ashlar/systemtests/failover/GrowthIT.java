@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -28,7 +27,6 @@ import tools.jackson.databind.node.ObjectNode;
  * Under a verifying load, three nodes gain disks and become six in three failure domains. The pool
  * splits by itself, and a whole domain is lost. The disks end equally full.
  */
-@Order(79)
 @Tag("cluster")
 final class GrowthIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);

@@ -10,13 +10,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Nodes get other ports, one after the other, and then all of them other addresses at once. */
-@Order(79)
 @Tag("cluster")
 final class MovedNodesIT {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));

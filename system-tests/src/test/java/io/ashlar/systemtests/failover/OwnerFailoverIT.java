@@ -10,13 +10,11 @@ import io.ashlar.systemtests.load.VerifyingLoad;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.time.Duration;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The short failover test of every run: an iSCSI host's data survives the loss of its owner. */
-@Order(10)
 @ExtendWith(WithCluster.class)
 @Tag("failover")
 final class OwnerFailoverIT {

@@ -10,7 +10,6 @@ import io.ashlar.systemtests.load.VerifyingLoad;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.time.Duration;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * A node stands still with commands of a host in it (SIGSTOP, like a long collection of garbage or
  * a frozen hypervisor), the host goes on by another path, then the node wakes and finds them.
  */
-@Order(42)
 @ExtendWith(WithCluster.class)
 @Tag("failover")
 final class PausedNodeIT {

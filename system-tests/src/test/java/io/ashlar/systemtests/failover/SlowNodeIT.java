@@ -18,10 +18,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The owner of a volume is stopped for 0.7 s of every second, under a verifying load. */
 @ExtendWith(WithCluster.class)
 @Tag("failover")
+@Isolated
 final class SlowNodeIT {
     private static final String VOLUME = "slow";
     private static final LoadPlan PLAN =

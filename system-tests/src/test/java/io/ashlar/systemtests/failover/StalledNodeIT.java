@@ -16,13 +16,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** A node with a stuck thread or a stale view is reported, loses its roles, and recovers. */
-@Order(78)
 @Tag("cluster")
 final class StalledNodeIT {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));

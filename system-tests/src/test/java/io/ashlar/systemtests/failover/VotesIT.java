@@ -9,14 +9,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes whose drain is done can be stopped and removed, also if they were voters. */
-@Order(78)
 @Tag("cluster")
 final class VotesIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

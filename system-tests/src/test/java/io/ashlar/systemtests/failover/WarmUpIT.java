@@ -11,13 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A restarted node with a server's heap warms up, but never at the cost of availability. */
-@Order(56)
 @ExtendWith(WithCluster.class)
 @Tag("failover")
 final class WarmUpIT {

@@ -40,8 +40,7 @@ public final class Fabric implements AutoCloseable {
         TestNetworks.requireNoDefaultRoute();
         removeLeftovers();
         if (Files.exists(Path.of("/run/netns", namespace))) {
-            throw new AssertionError(
-                    "this JVM already has a fabric; give the test an @Order before the tests that share a KernelLab");
+            throw new AssertionError("this JVM already has a fabric; close that first");
         }
         try {
             ip("netns add " + namespace);

@@ -1,6 +1,7 @@
 package io.ashlar.systemtests.guest;
 
 import io.ashlar.systemtests.cluster.DevCluster;
+import io.ashlar.systemtests.cluster.Forks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,10 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One cluster and one guest in a network of their own, made once for all classes that use them: the
- * guest takes longer to start than most of what is done with it. The cluster has no volumes at
- * first; who adds volumes and hosts gives them names of its own. Needs root, for a network
- * namespace.
+ * One cluster, at first without volumes, and one guest in a network of their own. Needs root, for a
+ * network namespace.
  */
 public final class KernelLab implements AutoCloseable {
     public static final Path HOME =
@@ -31,7 +30,7 @@ public final class KernelLab implements AutoCloseable {
         cluster =
                 new DevCluster(
                         HOME,
-                        TARGET.resolve("kernel-cluster"),
+                        Forks.path("kernel-cluster"),
                         fabric.nodes(),
                         0,
                         List.of("--heap", "512m"),
@@ -44,7 +43,7 @@ public final class KernelLab implements AutoCloseable {
             guest =
                     new Guest(
                             Machine.withInitiator(image, fabric, INITIATOR),
-                            TARGET.resolve("guest-run"));
+                            Forks.path("guest-run"));
         } catch (IOException | InterruptedException | AssertionError e) {
             try (Fabric closedLast = fabric) {
                 cluster.destroy();
@@ -77,7 +76,7 @@ public final class KernelLab implements AutoCloseable {
 
     /** A file with a secret, for {@code ashlar host chap}. */
     public String secretFile(String name, String secret) throws IOException {
-        Path file = TARGET.resolve("secret-" + name);
+        Path file = Forks.path("secret-" + name);
         Files.writeString(file, secret);
         return file.toString();
     }
@@ -96,7 +95,7 @@ public final class KernelLab implements AutoCloseable {
     public void close() throws IOException, InterruptedException {
         try (Fabric closedLast = fabric;
                 Guest closedFirst = guest) {
-            cluster.keepLogs(TARGET.resolve("kernel-logs"));
+            cluster.keepLogs(Forks.path("kernel-logs"));
             cluster.destroy();
         }
     }

@@ -6,8 +6,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /**
- * Gives tests the one {@link KernelLab}, made when the first asks for it and closed after the last
- * test of all. A failure shows the nodes' logs and the guest's.
+ * Gives the tests of a class one {@link KernelLab}, made when the first asks for it. A failure
+ * shows the nodes' logs and the guest's.
  */
 public final class WithLab implements ParameterResolver, TestExecutionExceptionHandler {
     private static final ExtensionContext.Namespace NAMESPACE =

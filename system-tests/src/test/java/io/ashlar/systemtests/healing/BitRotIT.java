@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -29,7 +28,6 @@ import tools.jackson.databind.JsonNode;
 /**
  * One replica's files rot: hosts do not notice, a scrub does, and what it cannot mend is rebuilt.
  */
-@Order(70)
 @ExtendWith(WithCluster.class)
 @Tag("faults")
 final class BitRotIT {

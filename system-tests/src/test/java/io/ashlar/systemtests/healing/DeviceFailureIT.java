@@ -24,7 +24,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.JsonNode;
 
 /** Disks fail and fill up under running nodes of two disks each. */
-@Order(80)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("faults")
 @Tag("needs.gcc")

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.Test;
  * File systems that are really full, of which every node has one: what RocksDB needs to make room
  * has to come out of the same last bytes.
  */
-@Order(81)
 @Tag("faults")
 @Tag("needs.root")
 final class FullClusterIT {

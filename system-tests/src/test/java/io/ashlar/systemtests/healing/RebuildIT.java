@@ -11,13 +11,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** A node with four empty disks is rebuilt. The rates are printed for docs/figures.md. */
-@Order(83)
 @Tag("faults")
 final class RebuildIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

@@ -7,14 +7,12 @@ import io.ashlar.systemtests.cluster.WithCluster;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How much is copied to a node that returns with its disks intact. */
-@Order(48)
 @ExtendWith(WithCluster.class)
 @Tag("cluster")
 final class ShortOutageIT {

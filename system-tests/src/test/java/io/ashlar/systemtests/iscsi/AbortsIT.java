@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * How soon an abort is answered while a path of its host hangs: the node is stopped (SIGSTOP) with
  * all that is in it. ESXi expects an answer within a second, repeats, and then drops the session.
  */
-@Order(47)
 @ExtendWith(WithCluster.class)
 @Tag("failover")
 final class AbortsIT {

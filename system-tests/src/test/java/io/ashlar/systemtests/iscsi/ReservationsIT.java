@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Reservations of hosts that are connected to different nodes. {@code SgPersistIT} shows that
  * persistent ones survive a restart of all nodes.
  */
-@Order(46)
 @ExtendWith(WithCluster.class)
 @Tag("interfaces")
 final class ReservationsIT {

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Copies by token (ODX) between volumes of real processes. A program that somebody else wrote does
  * the same in {@code ScsiToolsIT}.
  */
-@Order(47)
 @ExtendWith(WithCluster.class)
 @Tag("interfaces")
 final class TokenCopyIT {

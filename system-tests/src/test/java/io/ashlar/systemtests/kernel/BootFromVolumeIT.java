@@ -19,14 +19,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A virtual machine whose only disk is a volume, attached by QEMU's own initiator. */
-@Order(82)
 @ExtendWith(WithCluster.class)
 @Tag("kernel")
 @Tag("needs.root")

@@ -10,12 +10,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** After a long outage, with the kernel's real TCP backoff, a node is reachable again at once. */
-@Order(77)
 @Tag("cluster")
 @Tag("needs.root")
 @Tag("needs.iproute2")

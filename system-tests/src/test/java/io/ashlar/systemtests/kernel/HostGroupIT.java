@@ -9,7 +9,6 @@ import io.ashlar.systemtests.guest.WithLab;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * A host group as its hosts see it: two of them, through different nodes (sessions "a" and "b"),
  * and one that is known and not in the group ("c").
  */
-@Order(88)
 @ExtendWith(WithLab.class)
 @Tag("kernel")
 @Tag("needs.root")

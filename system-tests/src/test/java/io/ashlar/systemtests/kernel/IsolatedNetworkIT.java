@@ -9,12 +9,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Protects other machines from a client that outlives its test network. */
-@Order(5)
 @Tag("needs.root")
 @Tag("needs.iproute2")
 final class IsolatedNetworkIT {

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
  * A Linux host writes over iSCSI and NVMe/TCP while its node loses Raft, or all its peers, and
  * still answers the host. It has a network and a guest of its own.
  */
-@Order(76)
 @Tag("kernel")
 @Tag("needs.root")
 final class IsolatedNodeIT {

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Debian's kernel with open-iscsi and dm-multipath attaches a volume by all nodes and keeps a file
  * system on it.
  */
-@Order(90)
 @ExtendWith(WithLab.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("kernel")

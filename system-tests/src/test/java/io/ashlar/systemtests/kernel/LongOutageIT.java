@@ -25,7 +25,6 @@ import tools.jackson.databind.JsonNode;
  * limit is scaled down from minutes to seconds; {@code -Dashlar.outageSeconds=660} makes the outage
  * longer than the real one. It has a network and a guest of its own.
  */
-@Order(76)
 @Tag("kernel")
 @Tag("needs.root")
 final class LongOutageIT {

@@ -9,7 +9,6 @@ import io.ashlar.systemtests.guest.WithLab;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * Exclusive, read-only and snapshot mappings, and a fence, as Linux sees them through two nodes.
  */
-@Order(88)
 @ExtendWith(WithLab.class)
 @Tag("kernel")
 @Tag("needs.root")

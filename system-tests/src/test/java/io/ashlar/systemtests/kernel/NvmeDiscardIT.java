@@ -8,13 +8,11 @@ import io.ashlar.systemtests.guest.KernelLab;
 import io.ashlar.systemtests.guest.NvmeHost;
 import io.ashlar.systemtests.guest.WithLab;
 import java.time.Duration;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Linux discards a large, almost empty namespace. */
-@Order(86)
 @ExtendWith(WithLab.class)
 @Tag("kernel")
 @Tag("needs.root")

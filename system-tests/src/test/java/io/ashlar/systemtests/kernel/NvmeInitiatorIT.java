@@ -26,7 +26,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Debian's kernel attaches a volume by NVMe over TCP from all nodes, with its own multipath, while
  * another host has the same volume by iSCSI.
  */
-@Order(85)
 @ExtendWith(WithLab.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("needs.root")

@@ -26,7 +26,6 @@ import tools.jackson.databind.json.JsonMapper;
  * Linux 6.12 and Debian 13's nvme-cli as an NVMe/TCP host. The same guest is also an iSCSI host. It
  * has its own lab, which must be closed before the shared one is made: they use the same addresses.
  */
-@Order(73)
 @Tag("kernel")
 @Tag("needs.root")
 final class NvmeLinux612IT {

@@ -29,7 +29,6 @@ import tools.jackson.databind.json.JsonMapper;
  * Linux 6.12 as an NVMe/RDMA host of an {@link RdmaNode}, over Soft-RoCE. The other three nodes
  * serve only TCP. Like {@link NvmeLinux612IT}, it must run before the shared lab is made.
  */
-@Order(73)
 @Tag("rdma")
 @Tag("needs.root")
 final class NvmeRdmaIT {

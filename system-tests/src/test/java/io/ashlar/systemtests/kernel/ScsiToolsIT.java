@@ -22,7 +22,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What sg3-utils make of a volume, command by command, compared with {@link GoldenFiles}. */
-@Order(86)
 @ExtendWith(WithLab.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("kernel")

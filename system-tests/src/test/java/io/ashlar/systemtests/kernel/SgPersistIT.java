@@ -28,7 +28,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * leads the control plane (session "a"), of host B by the volume's owner ("b") and by the third
  * node, where B does not register ("c"): an I_T nexus like any other that is not registered.
  */
-@Order(87)
 @ExtendWith(WithLab.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("kernel")

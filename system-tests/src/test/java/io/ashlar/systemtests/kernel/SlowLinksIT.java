@@ -11,12 +11,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hosts that need far more than the links between nodes carry wait, and no link is cut. */
-@Order(78)
 @Tag("faults")
 @Tag("needs.root")
 @Tag("needs.iproute2")

@@ -12,14 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /** Snapshots of a volume on which a Linux host has a file system in use, shown by clones. */
-@Order(89)
 @ExtendWith(WithLab.class)
 @Tag("kernel")
 @Tag("needs.root")

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.Test;
  * UCX's verbs path: the transports' contract test runs in a guest, on the kernel's software RoCE
  * device. The guest runs this machine's JDK and UCX, from a read-only mount.
  */
-@Order(72)
 @Tag("kernel")
 @Tag("needs.root")
 final class SoftRoceIT {

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
  * The queued writes and the page cache of a Linux host with the host role's settings never reach
  * other contents. It has a network and a guest of its own.
  */
-@Order(77)
 @Tag("kernel")
 @Tag("needs.root")
 final class StaleViewsIT {

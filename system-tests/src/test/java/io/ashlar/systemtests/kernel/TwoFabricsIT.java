@@ -38,7 +38,6 @@ import tools.jackson.databind.JsonNode;
  * libiscsi, open-iscsi and Linux's NVMe host against a {@link TwoFabricCluster}. It has a network
  * and a guest of its own, so it runs before the classes that share the {@link KernelLab}.
  */
-@Order(76)
 @Tag("kernel")
 @Tag("needs.root")
 @Tag("needs.libiscsi-bin")

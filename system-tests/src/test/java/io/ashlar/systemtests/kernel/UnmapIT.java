@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,7 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A host that has lost a volume, in any way, can neither read nor write it through a node that is
  * cut off from Raft and still sees the mapping.
  */
-@Order(78)
 @Tag("failover")
 @Tag("needs.root")
 @Tag("needs.iproute2")

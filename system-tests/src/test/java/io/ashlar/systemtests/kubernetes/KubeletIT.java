@@ -8,7 +8,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -18,7 +17,6 @@ import tools.jackson.databind.json.JsonMapper;
  * A real kubelet runs the shipped DaemonSet and image. Two pods, one for each protocol, write to
  * ext4, XFS and block volumes throughout. Each step builds on the previous ones.
  */
-@Order(2)
 @Tag("kubernetes")
 @Tag("needs.root")
 @Tag("needs.micromamba")

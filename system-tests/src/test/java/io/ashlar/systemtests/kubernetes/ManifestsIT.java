@@ -23,7 +23,6 @@ import tools.jackson.databind.JsonNode;
  * A real API server validates and admits the Helm chart, and the kustomize directory that is
  * rendered from it. It has no nodes, so no pod runs.
  */
-@Order(1)
 @Tag("kubernetes")
 @Tag("needs.root")
 @Tag("needs.micromamba")

@@ -3,6 +3,7 @@ package io.ashlar.systemtests.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
+import io.ashlar.systemtests.cluster.Forks;
 import io.ashlar.systemtests.cluster.NodeApi;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
@@ -84,9 +85,7 @@ public final class MirrorSite {
         cluster =
                 new DevCluster(
                         tree,
-                        Path.of(
-                                System.getProperty("ashlar.target"),
-                                "mirror-" + name + "-" + portOffset),
+                        Forks.path("mirror-" + name + "-" + portOffset),
                         Integer.getInteger("ashlar.portOffset", 0) + portOffset,
                         options,
                         Map.of());

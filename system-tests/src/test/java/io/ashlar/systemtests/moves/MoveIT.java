@@ -15,14 +15,12 @@ import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /** Volumes move from node to node under load; their hosts notice a pause at most. */
-@Order(35)
 @ExtendWith(WithCluster.class)
 @Tag("cluster")
 final class MoveIT {

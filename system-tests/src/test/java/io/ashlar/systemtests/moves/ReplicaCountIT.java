@@ -10,14 +10,12 @@ import io.ashlar.systemtests.load.VerifyingLoad;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.time.Duration;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /** A pool gains replicas, is split and loses a replica again, while a host verifies its writes. */
-@Order(84)
 @ExtendWith(WithCluster.class)
 @Tag("cluster")
 final class ReplicaCountIT {

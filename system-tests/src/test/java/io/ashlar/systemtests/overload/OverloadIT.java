@@ -13,10 +13,10 @@ import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Isolated;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -24,9 +24,9 @@ import tools.jackson.databind.JsonNode;
  * right, and all copies are equal afterwards. Some groups may take it out for a moment, fewer than
  * a quarter of them: that none does is the goal, and how many did is printed.
  */
-@Order(75)
 @ExtendWith(WithCluster.class)
 @Tag("faults")
+@Isolated
 final class OverloadIT {
     private static final int INITIATORS = 64;
     private static final int QUEUE_DEPTH = 128;

@@ -7,14 +7,12 @@ import io.ashlar.systemtests.cluster.WithCluster;
 import io.ashlar.systemtests.iscsi.SessionOptions;
 import java.time.Duration;
 import org.assertj.core.data.Percentage;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /** What hosts get of a volume or a pool with limits, and what is shown of it. */
-@Order(74)
 @ExtendWith(WithCluster.class)
 @Tag("volumes")
 final class QosIT {

@@ -7,13 +7,11 @@ import io.ashlar.systemtests.cluster.Goal;
 import io.ashlar.systemtests.cluster.WithCluster;
 import io.ashlar.systemtests.iscsi.IscsiSession;
 import java.time.Duration;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Hosts that request far more data than their link carries wait, and harm nobody else. */
-@Order(76)
 @ExtendWith(WithCluster.class)
 @Tag("faults")
 final class SlowReadersIT {

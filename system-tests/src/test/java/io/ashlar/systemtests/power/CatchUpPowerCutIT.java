@@ -13,13 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** The rack loses its power while a node catches up on more than the log holds. */
-@Order(62)
 @Tag("faults")
 @Tag("needs.root")
 final class CatchUpPowerCutIT {

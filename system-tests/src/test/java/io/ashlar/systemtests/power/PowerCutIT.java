@@ -15,13 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** The whole rack loses its power, again and again; {@code -Dashlar.cuts=50} for a long run. */
-@Order(61)
 @Tag("needs.root")
 final class PowerCutIT {
     private static final Path DIRECTORY =

@@ -18,7 +18,6 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * libiscsi's conformance suites against the real cluster: Debian 13's, which has all tests of the
  * other and more, through the owner, and Debian 12's through another node.
  */
-@Order(20)
 @ExtendWith(WithCluster.class)
 @Tag("interfaces")
 @Tag("needs.libiscsi-bin")

@@ -7,13 +7,11 @@ import io.ashlar.systemtests.load.LoadPlan;
 import io.ashlar.systemtests.load.VerifyingLoad;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The default setup serves hosts and refuses strangers. */
-@Order(62)
 @Tag("security")
 final class SecureStartIT {
     @Test

@@ -10,13 +10,11 @@ import io.ashlar.systemtests.multipath.HardError;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.util.Arrays;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Volumes become smaller on request only, and what was cut off never comes back by itself. */
-@Order(38)
 @ExtendWith(WithCluster.class)
 @Tag("volumes")
 final class ShrinkIT {

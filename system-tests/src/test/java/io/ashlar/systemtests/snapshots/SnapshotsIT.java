@@ -15,14 +15,12 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /** Snapshots are taken, cloned and deleted while hosts write. */
-@Order(37)
 @ExtendWith(WithCluster.class)
 @Tag("volumes")
 final class SnapshotsIT {

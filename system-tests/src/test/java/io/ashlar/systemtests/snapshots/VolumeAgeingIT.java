@@ -12,13 +12,11 @@ import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A volume's limits and costs depend on the snapshots that exist, not on those that ever did. */
-@Order(39)
 @ExtendWith(WithCluster.class)
 @Tag("volumes")
 final class VolumeAgeingIT {

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -30,7 +29,6 @@ import tools.jackson.databind.JsonNode;
  * deleted in any order, beside plain arrays that say what they must show. The simulation does the
  * same under faults ({@code CloneWorkload}); here the stores, the API and the sessions are real.
  */
-@Order(36)
 @ExtendWith(WithCluster.class)
 @Tag("volumes")
 final class VolumeModelIT {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Two secure clusters run a verifying load, snapshots, locks, clones, erasure coding, backups and a
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 @Tag("needs.gnuplot-nox")
 @Tag("needs.qemu-utils")
 @Tag("needs.qemu-block-extra")
+@Isolated
 final class SoakIT {
     private static final int MINUTES = Integer.getInteger("ashlar.minutes", 120);
     private static final int GIBIBYTES = Integer.getInteger("ashlar.gibibytes", 20);
