@@ -22,8 +22,8 @@ public final class NodeJvm {
             Pattern.compile("^-Xshare|^-XX:(AOT|Shared|DumpLoadedClassList|ArchiveClassesAtExit)");
 
     /**
-     * Its pauses do not grow with the live data (docs/figures.md, "Garbage collection"). It would
-     * warn at every start that huge pages for shared memory are off, which is the kernel's default.
+     * Its pauses do not grow with the live data (ADR 3). It would warn at every start that huge
+     * pages for shared memory are off, which is the kernel's default.
      */
     private static final List<String> CONCURRENT_GC = List.of("-XX:+UseZGC", "-Xlog:pagesize=off");
 
