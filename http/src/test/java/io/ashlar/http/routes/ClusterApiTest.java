@@ -160,6 +160,9 @@ class ClusterApiTest extends ApiFixture {
         assertThat(pool.placementGroups()).isEqualTo(64);
         assertThat(pool.replicas()).isEqualTo(2);
         assertThat(pool.inSyncMin()).isEqualTo(1);
+        assertThat(metadata.state().groupsOf(pool.id()))
+                .hasSize(64)
+                .allMatch(group -> group.targets().size() == 2);
         assertThat(pool.compression()).isEqualTo("none");
         assertThat(get("/v1/pools", Schemas.Pool[].class)).hasSize(2);
         failure(send("POST", "/v1/pools", "{\"name\": \"two\"}"), 409);
@@ -215,6 +218,15 @@ class ClusterApiTest extends ApiFixture {
         assertThat(after.replicas()).isEqualTo(3);
         assertThat(after.inSyncMin()).isEqualTo(1);
         assertThat(after.inSyncMinWanted()).isEqualTo(2);
+
+        Schemas.Failure refusal =
+                failure(send("PUT", path + "/settings", "{\"replicas\": 2}"), 409);
+        assertThat(refusal.code()).isEqualTo("reduces_protection");
+        send("PUT", path + "/settings?reduceProtection=true", "{\"replicas\": 2}");
+        Schemas.Pool reduced = get(path, Schemas.Pool.class);
+        assertThat(reduced.replicas()).isEqualTo(2);
+        assertThat(reduced.inSyncMin()).isEqualTo(1);
+        assertThat(reduced.inSyncMinWanted()).as("a higher minimum to come").isNull();
     }
 
     /**
