@@ -46,5 +46,13 @@ class MirrorModelTest {
                         "a rename",
                         "a former copy");
         assertThat(applied.containsKey("a waiting volume")).isEqualTo(withForce);
+        if (withForce) {
+            assertThat(applied)
+                    .containsKeys(
+                            "a promotion before a transfer",
+                            "a promotion at the start of a transfer",
+                            "a promotion during a transfer",
+                            "a promotion after a transfer");
+        }
     }
 }

@@ -154,6 +154,13 @@ final class ModelCluster {
         return isAdmitted;
     }
 
+    /** Whether the layer that is open in this record has been written to. */
+    boolean hasWrites(VolumeRecord volume) {
+        return blocks.keySet().stream()
+                .anyMatch(
+                        place -> place.volume.equals(volume.id()) && place.layer == volume.layer());
+    }
+
     /** By key. */
     Map<UUID, List<Integer>> contents() {
         Map<UUID, List<Integer>> all = new HashMap<>();

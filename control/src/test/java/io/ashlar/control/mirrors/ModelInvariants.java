@@ -88,7 +88,10 @@ final class ModelInvariants {
         switch (change) {
             case MirrorChange.TakePoint(var id, _) -> attributes.put(id, side.attributes());
             case MirrorChange.Demote(var id, _) -> attributes.put(id, side.attributes());
-            case MirrorChange.Promote _ -> checkPromotion(side, before, former);
+            case MirrorChange.Promote _ -> {
+                checkPromotion(side, before, former);
+                countForcedPromotion(side, state, before);
+            }
             case MirrorChange.SetVolumes _ -> {
                 acknowledged = side.contents();
                 before.volumes().values().stream()
@@ -113,12 +116,37 @@ final class ModelInvariants {
     }
 
     private void checkPromotion(ModelCluster side, Mirror before, Map<UUID, List<Integer>> former) {
-        var expected = new HashMap<>(side.contents(side.mirror().points().getLast().id()));
+        UUID newest = side.mirror().points().getLast().id();
+        assertThat(newest).as("the promoted point").isEqualTo(before.points().getLast().id());
+        var expected = new HashMap<>(side.contents(newest));
         before.extras().waiting().stream()
                 .map(before.volumes()::get)
                 .forEach(key -> expected.putIfAbsent(key, former.get(key)));
         assertThat(side.contents()).as("M1").isEqualTo(expected);
         assertThat(withForce || side.contents().equals(acknowledged)).as("M2").isTrue();
+    }
+
+    /** By the step that the cycle had reached. */
+    private void countForcedPromotion(ModelCluster side, ControlState state, Mirror before) {
+        Mirror peer = sides.get(1 - sides.indexOf(side)).mirror();
+        if (before.role() != Role.DESTINATION || peer.role() != Role.SOURCE) {
+            return;
+        }
+        if (before.transfer().isPresent()) {
+            boolean isWritten =
+                    state.imports().running().keySet().stream()
+                            .map(state::volume)
+                            .anyMatch(side::hasWrites);
+            count("a promotion at the start of a transfer", !isWritten);
+            count("a promotion during a transfer", isWritten);
+        } else {
+            UUID newest = before.points().getLast().id();
+            if (peer.point(newest).isPresent()) {
+                boolean isCurrent = peer.points().getLast().id().equals(newest);
+                count("a promotion before a transfer", !isCurrent);
+                count("a promotion after a transfer", isCurrent);
+            }
+        }
     }
 
     private static void checkBase(Mirror before, MirrorChange.Begin begin) {

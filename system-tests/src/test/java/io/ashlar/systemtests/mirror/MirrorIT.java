@@ -22,8 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -213,39 +211,20 @@ final class MirrorIT {
         assertThat(LINK.carriedBytes.get() - before).isLessThan(44L * MIB);
     }
 
-    enum Step {
-        POINT_TAKEN,
-        TRANSFER_BEGUN,
-        PARTLY_WRITTEN,
-        FINISHED
-    }
-
-    /** Cuts the link at that step of a cycle. Returns the number of a write that south has. */
-    private static long stopAt(Step step) throws Exception {
+    /** MirrorModelTest promotes at the other steps of a cycle. */
+    @Test
+    @Order(3)
+    void aPromotionKeepsWriteOrderAfterBothSidesWereKilledDuringATransfer() throws Exception {
+        WRITES.start(north);
         long synced = WRITES.acknowledged();
         north.run(SYNC);
-        if (step == Step.FINISHED) {
-            LINK.isCut = true;
-            return synced;
-        }
         LINK.isCut = true;
         north.writeRandom("db", MIB, 8 * MIB);
         north.api().change("POST", "/v1/mirrors/shop/sync", "");
-        if (step != Step.POINT_TAKEN) {
-            LINK.bytesPerSecond = MIB;
-            LINK.isCut = false;
-            south.await("transfer/doneBytes", step == Step.TRANSFER_BEGUN ? "[0-9]+" : "[0-9]{7}");
-            LINK.isCut = true;
-        }
-        return synced;
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    @Order(3)
-    void aPromotionKeepsWriteOrderAfterBothSidesWereKilled(Step step) throws Exception {
-        WRITES.start(north);
-        long synced = stopAt(step);
+        LINK.bytesPerSecond = MIB;
+        LINK.isCut = false;
+        south.await("transfer/doneBytes", "[0-9]{7}");
+        LINK.isCut = true;
         north.kill();
         long acknowledged = WRITES.stop();
         south.kill();
