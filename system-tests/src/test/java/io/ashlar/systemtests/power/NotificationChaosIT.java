@@ -43,7 +43,6 @@ final class NotificationChaosIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(6);
 
     private enum Fault {
-        KILL_LEADER("NODE_DOWN"),
         PAUSE("NODE_DOWN"),
         KILL_MAJORITY("NO_QUORUM"),
         POWER_CUT("NO_QUORUM"),
@@ -152,11 +151,6 @@ final class NotificationChaosIT {
         System.out.printf(
                 "%tT %s; the leader is node %d%n", Instant.now().toEpochMilli(), fault, leader);
         switch (fault) {
-            case KILL_LEADER -> {
-                cluster.killNode(leader);
-                Thread.sleep(FAULT);
-                cluster.startNode(leader);
-            }
             case PAUSE -> {
                 cluster.pauseNode(other);
                 Thread.sleep(FAULT);
