@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** A node with four empty disks is rebuilt. The rates are printed for docs/figures.md. */
+/** A node with four empty disks is rebuilt. */
 @Tag("faults")
 final class RebuildIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -42,49 +42,17 @@ final class RebuildIT {
             int lun = cluster.volume("data", DATA_MIB + "MiB");
             try (MultipathClient host = cluster.host("a", lun, MultipathOptions.DEFAULT, 1, 2)) {
                 for (int i = 0; i < DATA_MIB; i++) {
-                    write(host, i, MIB);
+                    write(host, i);
                 }
-                measure("idle", () -> Thread.sleep(100));
-                measure(
-                        "10 writes per second",
-                        () -> {
-                            write(host, random.nextInt(DATA_MIB), 4096);
-                            Thread.sleep(100);
-                        });
             }
+            showTheTimeLeft();
             for (int disk = 0; disk < DISKS; disk++) {
                 assertThat(cluster.device(3, disk).path("replicas").asInt()).isBetween(12, 20);
             }
-            showTheTimeLeft();
             keepTheScrubHistory();
             cluster.assertReplicasEqual();
         }
         cluster.destroy();
-    }
-
-    private interface Step {
-        void run() throws Exception;
-    }
-
-    private void measure(String load, Step host) throws Exception {
-        copyRates("64KiB", "64KiB"); // or the rebuild would run while the node is still starting
-        wipe();
-        cluster.api(1).change("PATCH", "/v1/settings", DEFAULT_RATES);
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        double before = cluster.copiedBytes(1, 2);
-        long began = System.nanoTime();
-        while (!cluster.isWhole()) {
-            assertThat(System.nanoTime() - deadline).as("the rebuild ends").isNegative();
-            for (int i = 0; i < 5; i++) {
-                host.run();
-            }
-        }
-        double seconds = (System.nanoTime() - began) / 1e9;
-        double mebibytes = (cluster.copiedBytes(1, 2) - before) / MIB;
-        assertThat(mebibytes).as("MiB copied while measuring").isGreaterThan(DATA_MIB / 2.0);
-        System.out.printf(
-                "rebuild, %s: %.0f MiB in %.1f s, %.0f MiB/s%n",
-                load, mebibytes, seconds, mebibytes / seconds);
     }
 
     /** At a fixed rate, so that the estimate can be checked. */
@@ -152,8 +120,8 @@ final class RebuildIT {
         cluster.startNode(3);
     }
 
-    private void write(MultipathClient host, int mebibyte, int length) throws Exception {
-        byte[] bytes = new byte[length];
+    private void write(MultipathClient host, int mebibyte) throws Exception {
+        byte[] bytes = new byte[MIB];
         random.nextBytes(bytes);
         host.write((long) mebibyte * (MIB / host.blockBytes()), bytes);
     }
