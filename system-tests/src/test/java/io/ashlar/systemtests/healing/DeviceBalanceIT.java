@@ -43,6 +43,7 @@ final class DeviceBalanceIT {
                     Integer.getInteger("ashlar.portOffset", 0) + 200,
                     List.of("--devices", "1", "--device-size", DISK_SIZE, "--heap", "512m"),
                     Map.of());
+    private int bigMebibytes;
 
     @Test
     void disksAreAddedDrainedAndReturnedWithoutLoss() throws Exception {
@@ -98,6 +99,7 @@ final class DeviceBalanceIT {
                 awaitEvenFill(node);
             }
             assertThat(tryWrite(host, written++)).isTrue();
+            bigMebibytes = written;
             int blocks = MIB / host.blockBytes();
             for (int i = 0; i < written; i++) {
                 assertThat(host.read((long) i * blocks, blocks)).as("MiB %d", i).isEqualTo(data(i));
@@ -115,7 +117,7 @@ final class DeviceBalanceIT {
                 "the drain is reported as blocked",
                 TIMEOUT,
                 () -> cluster.api(1).get("/v1/health").toString().contains("DRAIN_BLOCKED"));
-        cluster.ashlar(1, "volume", "delete", "big", "--now", "--yes").orThrow();
+        deleteTheBigVolume();
         Waiting.until(
                 "the disk is drained",
                 TIMEOUT,
@@ -127,6 +129,17 @@ final class DeviceBalanceIT {
                 "the disk gets replicas again",
                 TIMEOUT,
                 () -> cluster.device(2, 0).path("replicas").asInt() > 0);
+    }
+
+    private void deleteTheBigVolume() throws Exception {
+        long full = usedBytes();
+        cluster.ashlar(1, "volume", "delete", "big", "--now", "--yes").orThrow();
+        long half = (long) bigMebibytes * MIB * DevCluster.NODES / 2;
+        Waiting.until("half of its space is free", TIMEOUT, () -> usedBytes() < full - half);
+    }
+
+    private long usedBytes() throws Exception {
+        return cluster.api(1).status().at("/space/usedBytes").asLong();
     }
 
     private void drainADiskThatIsOutOfSync(ThrowingCallable write) throws Exception {
