@@ -11,6 +11,9 @@ from xml.etree import ElementTree
 WHOLE = "*"
 EXIT = "exit"
 
+# The phase in which a class waits for another that runs alone. It does not count as its time.
+QUEUED = "waiting for the lock machine"
+
 # The variant of a run without options. If some tests cannot run on this machine, it only begins with this.
 DEFAULT = "default"
 
@@ -59,8 +62,9 @@ def read_report(file: Path) -> Result | None:
         return None
     name = report.attrib["name"]
     passed = all(report.get(count) == "0" for count in ("failures", "errors", "skipped"))
-    seconds = float(report.get("time", "0").replace(",", ""))
-    return Result(Run.parse(run.attrib["value"]), name, passed, seconds, read_phases(file.with_name(name + ".phases")))
+    phases = read_phases(file.with_name(name + ".phases"))
+    seconds = float(report.get("time", "0").replace(",", "")) - phases.pop(QUEUED, 0)
+    return Result(Run.parse(run.attrib["value"]), name, passed, seconds, phases)
 
 
 def read_reports(root: Path, modules: list[str]) -> list[Result]:

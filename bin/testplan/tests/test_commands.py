@@ -91,7 +91,8 @@ class CommandsTest(unittest.TestCase):
         self.report(run, "MirrorIT")
         self.report(run, "BackupIT")
         self.report(run, "NbdIT", failures=1)
-        self.assertRegex(self.end(run), r"mirror +20 min in its classes\n +backup +40 min .*; not passed: NbdIT$")
+        self.write("cli/target/failsafe-reports/p.MirrorIT.phases", "300 waiting for the lock machine")
+        self.assertRegex(self.end(run), r"mirror +15 min in its classes\n +backup +40 min .*; not passed: NbdIT$")
         self.assertRegex(self.call("status"), r"mirror .* passed\nbackup .* never +FAILED; 1 of 2 classes")
 
         self.assertEqual("backup", Run.parse(begin()).suite)
