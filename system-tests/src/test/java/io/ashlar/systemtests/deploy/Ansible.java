@@ -1,5 +1,6 @@
 package io.ashlar.systemtests.deploy;
 
+import io.ashlar.systemtests.cluster.Forks;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.deploy.Servers.Server;
 import io.ashlar.systemtests.packages.Packages;
@@ -132,6 +133,8 @@ final class Ansible {
                 Map.of(
                         "ANSIBLE_CONFIG", configuration.toString(),
                         "ANSIBLE_HOME", servers.directory().resolve("ansible").toString(),
+                        // Another class's servers have the same addresses.
+                        "ANSIBLE_SSH_CONTROL_PATH_DIR", Forks.path("ssh").toString(),
                         "LC_ALL", "C.UTF-8");
         long began = System.nanoTime();
         Program.Result result = Program.run(Duration.ofMinutes(10), environment, command);

@@ -1,6 +1,8 @@
 package io.ashlar.systemtests.packages;
 
+import io.ashlar.systemtests.cluster.Forks;
 import io.ashlar.systemtests.cluster.Program;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +18,11 @@ public record Packages(Path tarball, Path deb, Optional<Path> rpm) {
 
     private static Packages built;
 
+    /** Packaging runs in the outer network namespace, and starts nodes at fixed addresses. */
+    static Closeable lock() throws IOException {
+        return Forks.lock("packaging", false);
+    }
+
     /** Builds them, unless an earlier suite has done that from the same sources. */
     public static Packages build() throws IOException, InterruptedException {
         if (built != null) {
@@ -25,12 +32,15 @@ public record Packages(Path tarball, Path deb, Optional<Path> rpm) {
                 List.of(
                         HOME.resolve("system-tests/src/test/servers/package").toString(),
                         TARGET.resolve("package").toString());
-        List<String> files =
-                Program.run(Duration.ofMinutes(10), Map.of(), command)
-                        .orThrow()
-                        .output()
-                        .lines()
-                        .toList();
+        List<String> files;
+        try (var _ = lock()) {
+            files =
+                    Program.run(Duration.ofMinutes(10), Map.of(), command)
+                            .orThrow()
+                            .output()
+                            .lines()
+                            .toList();
+        }
         built =
                 new Packages(
                         Path.of(files.get(0)),

@@ -16,8 +16,10 @@ public record Release(Path sources, Path deb) {
 
     /** The release with the package that its own {@code bin/package} makes. */
     public static Release build(ReleasedVersion version) throws IOException, InterruptedException {
-        List<Path> paths = build(version, "package");
-        return new Release(paths.get(0), paths.get(1));
+        try (var _ = Packages.lock()) {
+            List<Path> paths = build(version, "package");
+            return new Release(paths.get(0), paths.get(1));
+        }
     }
 
     /** A source tree of the release whose {@code bin/ashlar} is ready to run. */
