@@ -69,7 +69,7 @@ final class UpgradeIT {
         cluster.assertNodesRun("CURRENT", older, older, older);
         String third = incarnations().get(2);
         String dropIn = "/etc/systemd/system/ashlar.service.d/broken.conf";
-        cluster.ssh(2, "printf '[Service]\\nExecStartPre=/bin/false\\n' > " + dropIn);
+        cluster.ssh(2, "printf '[Service]\\nExecStartPre=/bin/false\\nRestart=no\\n' > " + dropIn);
 
         assertThat(cluster.upgrade(newer).exitCode()).isNotZero();
         cluster.assertNodesRun("MIXED", newer, older, older);

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -33,6 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("needs.root")
 @Tag("needs.libio-socket-ssl-perl")
 @Tag("needs.libjson-perl")
+@Isolated // the plugin waits only 10 s for all paths, and the guests are emulated
 final class ProxmoxIT {
     private static final Path SOURCES = KernelLab.HOME.resolve("integrations/proxmox");
     private static final Path DIRECTORY = KernelLab.TARGET.resolve("proxmox");
