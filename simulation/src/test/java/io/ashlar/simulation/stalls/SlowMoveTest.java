@@ -1,4 +1,4 @@
-package io.ashlar.simulation;
+package io.ashlar.simulation.stalls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +18,10 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.CopyPointRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgRules;
+import io.ashlar.simulation.Options;
+import io.ashlar.simulation.ReplicationProgram;
+import io.ashlar.simulation.SimulatedCluster;
+import io.ashlar.simulation.VolumeProgram;
 import io.ashlar.simulation.initiator.HostStyle;
 import io.ashlar.simulation.world.SimControlLog;
 import io.ashlar.simulation.world.SimDisk;
