@@ -23,6 +23,8 @@ class Commands:
         self._sources = Sources(root)
         self._catalog = Catalog(root, self._sources)
         self._results = Results(results)
+        self._suite_classes: dict[str, set[str]] = {}
+        self._steps: dict[tuple[str, str], dict[str, Step] | None] = {}
 
     def _collect(self) -> None:
         """A report counts as a pass only if no file has changed since its run began."""
@@ -39,7 +41,42 @@ class Commands:
         self._results.add([replace(each, passed=each.passed and each.run.began_after(changed)) for each in reports])
 
     def _classes(self, suite: str) -> set[str]:
-        return self._catalog.classes(self._catalog.suites[suite]) if suite in self._catalog.suites else set()
+        if suite not in self._suite_classes:
+            known = self._catalog.suites.get(suite)
+            self._suite_classes[suite] = self._catalog.classes(known) if known else set()
+        return self._suite_classes[suite]
+
+    def _steps_between(self, earlier: str, tree: str) -> dict[str, Step] | None:
+        """What the changes between two trees select, by suite. None if the earlier tree is another clone's."""
+        if (earlier, tree) not in self._steps:
+            try:
+                steps = Selection(self._catalog, self._sources, self._git.changed(earlier, tree)).steps()
+                self._steps[earlier, tree] = {step.suite: step for step in steps}
+            except GitError:
+                self._steps[earlier, tree] = None
+        return self._steps[earlier, tree]
+
+    def _is_valid(self, result: Result, tree: str) -> bool:
+        """A result is valid on the tree of its run, and that of a class also until a change selects the class."""
+        if result.run.tree == tree:
+            return True
+        if result.name not in self._classes(result.run.suite):
+            return False
+        steps = self._steps_between(result.run.tree, tree)
+        if steps is None:
+            return False
+        step = steps.get(result.run.suite)
+        return step is None or bool(step.classes) and result.name not in step.classes
+
+    def _valid(self, suite: str, variant: str, tree: str) -> dict[str, Result]:
+        latest = self._results.latest(suite, variant) | self._results.latest(suite, variant, tree)
+        return {name: result for name, result in latest.items() if self._is_valid(result, tree)}
+
+    def _passed(self, suite: str, variant: str, tree: str) -> set[str]:
+        """The suite has not passed if anything in it has failed since."""
+        valid = self._valid(suite, variant, tree)
+        passed = {name for name, result in valid.items() if result.passed}
+        return passed if len(passed) == len(valid) else passed - {WHOLE}
 
     def suites(self) -> None:
         for suite in self._catalog.suites.values():
@@ -60,7 +97,7 @@ class Commands:
             if resume:
                 raise
             tree = commit = "unknown"
-        passed = {each: self._results.passed(each, variant, tree) if resume else set() for each in name.split(",")}
+        passed = {each: self._passed(each, variant, tree) if resume else set() for each in name.split(",")}
         left = [each for each in passed if not is_done(passed[each], only)]
         left_out = {test for each in left for test in passed[each]} - {WHOLE, EXIT}
         if len(left) > 1:  # a class may be in several
@@ -122,7 +159,7 @@ class Commands:
         deferred: list[Step] = []
         total = 0.0
         for step in steps:
-            passed = self._results.passed(step.suite, self._results.plain_variant(step.suite), tree)
+            passed = self._passed(step.suite, self._results.plain_variant(step.suite), tree)
             minutes = 0 if is_done(passed, step.classes) else self._minutes(step)
             if limit is not None and minutes and total + minutes > limit:
                 deferred.append(step)
@@ -157,14 +194,14 @@ class Commands:
             results = reversed(self._results.in_order())
             last = next((r.run for r in results if (r.run.suite, r.run.variant, r.name, r.passed) == wanted), None)
             when = f"{last.commit:<10}{last.started[:16].replace('T', ' ')}" if last else "never"
-            state = self._state(suite, variant, tree) or self._changes(suite, tree, last)
+            state = "; ".join(filter(None, [self._state(suite, variant, tree), self._changes(suite, tree, last)]))
             lacks = variant.removeprefix(DEFAULT).replace(",without-", ", without ")
-            print(f"{suite.name:<14}{suite.minutes:>3} min  {when:<29}{state}{lacks}")
+            print(f"{suite.name:<14}{suite.minutes:>3} min  {when:<29}{state or 'not run'}{lacks}")
 
     def _state(self, suite: Suite, variant: str, tree: str) -> str:
-        """Empty if nothing of the suite has run on these sources."""
-        latest = self._results.latest(suite.name, variant, tree)
-        passed = self._results.passed(suite.name, variant, tree)
+        """Empty if no result of the suite is valid for these sources."""
+        latest = self._valid(suite.name, variant, tree)
+        passed = self._passed(suite.name, variant, tree)
         if WHOLE in passed or not latest:
             return "passed" if latest else ""
         parts = ["FAILED"] if EXIT in latest.keys() - passed else []
@@ -175,12 +212,11 @@ class Commands:
         return "; ".join(parts) or "partly skipped"
 
     def _changes(self, suite: Suite, tree: str, last: Run | None) -> str:
-        try:
-            steps = Selection(self._catalog, self._sources, self._git.changed(last.tree, tree)).steps() if last else []
-        except GitError:  # tested in another clone
-            return "not run"
-        reason = next((step.reason for step in steps if step.suite == suite.name), None)
-        return "not run" + (f"; affected by {reason}" if reason else "; its subject is unchanged" if last else "")
+        """What has changed since the suite last passed, if that was on other sources."""
+        steps = self._steps_between(last.tree, tree) if last and last.tree != tree else None
+        if steps is None:
+            return ""
+        return f"affected by {steps[suite.name].reason}" if suite.name in steps else "its subject is unchanged"
 
     def times(self, suites: list[str], since: str, count: int) -> None:
         """Prints the slowest classes and phases, by the newest result of each class."""

@@ -117,12 +117,6 @@ class Results:
             if (result.run.suite, result.run.variant) == (suite, variant) and tree in (None, result.run.tree)
         }
 
-    def passed(self, suite: str, variant: str, tree: str) -> set[str]:
-        """The suite has not passed if anything in it has failed since."""
-        latest = self.latest(suite, variant, tree)
-        passed = {name for name, result in latest.items() if result.passed}
-        return passed if len(passed) == len(latest) else passed - {WHOLE}
-
 
 def is_done(passed: set[str], only: Set[str]) -> bool:
     """Maven can fail after the last class has passed, so the classes alone do not decide."""

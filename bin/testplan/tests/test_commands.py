@@ -1,4 +1,4 @@
-"""A run is resumed only with results of the same sources and options, also after it was killed."""
+"""A run is resumed, also after it was killed, only with results of the same options that no change has affected."""
 
 import contextlib
 import io
@@ -139,6 +139,39 @@ class CommandsTest(unittest.TestCase):
             self.git("commit", "-m", "Next")
             self.assertEqual("", self.begin())
             self.write("cli/src/main/code", "third")
+
+    def test_a_class_is_skipped_until_a_change_selects_it(self):
+        self.write("cli/src/test/java/p/AIT.java", "class AIT { Fixture fixture; }")
+        for path, skipped in (
+            ("cli/src/test/java/p/CTest.java", ["p/AIT.java", "p/BIT.java"]),
+            ("cli/src/test/java/p/BIT.java", ["p/AIT.java"]),
+            ("cli/src/test/java/p/Fixture.java", ["p/BIT.java"]),
+            ("cli/src/main/code", []),
+            ("unknown", []),
+        ):
+            run = self.begin(resume=False)
+            self.report(run, "AIT")
+            self.report(run, "BIT")
+            self.end(run)
+            self.write(path, "changed")
+
+            self.assertTrue(self.begin())
+            self.assertEqual(skipped, self.excluded(), path)
+
+    def test_a_suite_passes_when_its_failed_class_passes_after_a_fix(self):
+        run = self.begin()
+        self.report(run, "AIT")
+        self.report(run, "BIT", failures=1)
+        self.end(run, passed=False)
+        self.write("cli/src/test/java/p/CTest.java", "changed")
+        self.assertRegex(self.call("status"), "core .* never +1 of 2 classes passed; not passed: BIT")
+
+        self.write("cli/src/test/java/p/BIT.java", "fixed")
+        run = self.begin()
+        self.assertEqual(["p/AIT.java"], self.excluded())
+        self.report(run, "BIT")
+        self.end(run)
+        self.assertRegex(self.call("status"), "core .*:.. +passed\n")
 
     def test_an_edit_during_a_run_discards_its_results(self):
         run = self.begin()
