@@ -171,6 +171,8 @@ public record PgRules(Set<Rule> off) {
         RECORD_RENEWED,
         /** The scrub of that upgrade compares a group only while it has all its replicas. */
         UPGRADE_SCRUBS_ALL,
+        /** No scrub, merge or encoding replaces blocks that have differed without a majority. */
+        DIFFERENCES_KEPT,
         /** A learner stores its progress only for copies that it has acknowledged. */
         PROGRESS_ACKNOWLEDGED,
         /** A resumed catch-up copies what has changed meanwhile in the chunks that it had done. */

@@ -49,6 +49,13 @@ record DamageChecks(ClusterSurvey survey, Raised raised) {
                                         ranges,
                                         "have damaged fragments, and others on nodes that are down"),
                                 "start the nodes that are down, or abandon one's fragments with 'ashlar node remove --accept-data-loss'"));
+        byName(state, Kind.DIFFERING)
+                .forEach((volume, ranges) ->
+                        raised.add(
+                                HealthCode.REPLICAS_INCONSISTENT,
+                                Subjects.volume(volume),
+                                describe(volume, ranges, "have replicas that differ"),
+                                "restore a backup, or overwrite the blocks and delete the snapshots that contain them; then run 'ashlar scrub start --deep'. A listed range may also include intact blocks"));
         for (Pool pool : state.pools().values()) {
             if (pool.damage().isPartial() && !pool.damage().ranges(Kind.LOST).isEmpty()) {
                 raised.add(

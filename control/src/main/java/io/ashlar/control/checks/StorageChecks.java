@@ -138,7 +138,7 @@ record StorageChecks(ClusterSurvey survey, Raised raised) {
                     Subjects.node(node),
                     "node %s: %s blocks had intact replicas that differed"
                             .formatted(node, scrub.inconsistent()),
-                    "save the logs with 'ashlar support-bundle'; if 'ashlar scrub status' lists blocks, they were not repaired, so restore them before you replace or drain a disk; then restart this node to clear the count");
+                    "save the logs with 'ashlar support-bundle'; if 'ashlar scrub status' lists blocks, they were not repaired, so restore them; then restart this node to clear the count");
         }
     }
 }

@@ -28,7 +28,9 @@ public record GroupDamage(List<Range> ranges, boolean isPartial, List<MapLoss> m
         /** Decoding them needs a node that is down; reads wait. */
         UNAVAILABLE,
         /** They can be read, with less redundancy. */
-        DEGRADED
+        DEGRADED,
+        /** Their replicas differ, and the correct one is unknown. Since format version 6. */
+        DIFFERING
     }
 
     /**
@@ -66,6 +68,10 @@ public record GroupDamage(List<Range> ranges, boolean isPartial, List<MapLoss> m
                     && fragments >= other.fragments;
         }
 
+        public boolean overlaps(Range other) {
+            return volume.equals(other.volume) && first < other.end && other.first < end;
+        }
+
         /** A range that covers this one and another of the same kind and volume. */
         Range joined(Range other) {
             return new Range(
@@ -96,6 +102,15 @@ public record GroupDamage(List<Range> ranges, boolean isPartial, List<MapLoss> m
                 maps.size());
         maps = List.copyOf(maps);
         ranges = List.copyOf(ranges);
+    }
+
+    public List<Range> ranges(Kind kind) {
+        return ranges.stream().filter(range -> range.kind == kind).toList();
+    }
+
+    public GroupDamage without(Kind kind) {
+        return new GroupDamage(
+                ranges.stream().filter(range -> range.kind != kind).toList(), isPartial, maps);
     }
 
     /**

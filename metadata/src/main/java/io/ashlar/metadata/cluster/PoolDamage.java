@@ -42,8 +42,7 @@ public record PoolDamage(SortedMap<Integer, GroupDamage> groups) {
 
     public List<GroupDamage.Range> ranges(GroupDamage.Kind kind) {
         return groups.values().stream()
-                .flatMap(damage -> damage.ranges().stream())
-                .filter(range -> range.kind() == kind)
+                .flatMap(damage -> damage.ranges(kind).stream())
                 .distinct()
                 .toList();
     }

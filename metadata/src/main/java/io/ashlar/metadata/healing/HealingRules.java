@@ -37,7 +37,9 @@ public record HealingRules(Set<Rule> off) {
         /** A node in maintenance is not rebuilt, however long it is down. */
         MAINTENANCE_HOLDS,
         /** A maintenance ends when it expires, or another failure leaves one replica. */
-        MAINTENANCE_ENDS
+        MAINTENANCE_ENDS,
+        /** A group whose replicas differ keeps its targets, unless they are lost. */
+        DIFFERENCES_STAY
     }
 
     /** The production rules. */

@@ -267,6 +267,12 @@ final class JobController {
         if (obstacle != null) {
             return Progress.running(left, obstacle + ", or cancel this");
         }
+        if (state.placementGroups().values().stream()
+                .anyMatch(group -> situation.retained(group).contains(node))) {
+            return Progress.running(
+                    left,
+                    "it keeps the groups whose replicas differ, since it may have the only correct copy; see 'ashlar health', or cancel this");
+        }
         if (left == 0) {
             return Progress.running(0, "it owns " + volumes + " volumes yet");
         }

@@ -9,6 +9,7 @@ import io.ashlar.metadata.access.Access;
 import io.ashlar.metadata.access.Administration;
 import io.ashlar.metadata.backups.BackupBook;
 import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.History;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
@@ -320,6 +321,11 @@ public record ControlState(
     /** A pool's groups, in the order of their indexes. */
     public Collection<PgConfig> groupsOf(int pool) {
         return placementGroups.subMap(new PgId(pool, 0), new PgId(pool + 1, 0)).values();
+    }
+
+    public GroupDamage damageOf(PgId group) {
+        Pool pool = pools.get(group.pool());
+        return pool == null ? GroupDamage.NONE : pool.damage().of(group);
     }
 
     public ControlState withPool(Pool pool, Collection<PgConfig> groups) {

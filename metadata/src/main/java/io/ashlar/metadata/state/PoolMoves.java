@@ -1,6 +1,7 @@
 package io.ashlar.metadata.state;
 
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.jobs.JobKind.MovePool;
 import io.ashlar.metadata.jobs.JobRecord;
@@ -56,7 +57,7 @@ public final class PoolMoves {
         VolumeRecord volume = state.volumes().get(move.volume());
         Pool from = volume == null ? null : state.pools().get(volume.pool());
         Pool to = state.pools().get(move.pool());
-        if (from == null || to == null) {
+        if (volume == null || from == null || to == null) {
             return Optional.empty();
         }
         boolean hasLocks = !state.locks().of(move.volume()).isEmpty();
@@ -71,6 +72,11 @@ public final class PoolMoves {
             return Optional.of(
                     "the volume has locked snapshots, and waits until pool %s has changed its code; wait, or cancel this"
                             .formatted(to.name()));
+        }
+        if (from.damage().ranges(GroupDamage.Kind.DIFFERING).stream()
+                .anyMatch(range -> range.volume().equals(volume.id()))) {
+            return Optional.of(
+                    "the volume has blocks whose replicas differ, and the move would keep only one copy; see 'ashlar health', or cancel this");
         }
         long incomplete =
                 state.groupsOf(to.id()).stream()

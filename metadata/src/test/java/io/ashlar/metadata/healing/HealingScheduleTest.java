@@ -27,7 +27,9 @@ class HealingScheduleTest {
 
     /** The schedules are good enough to notice that a rule is missing. */
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LINKED_LEADS") // here all are linked
+    @EnumSource( // the schedules have no broken links and no damage; see Mutants.elsewhere
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"LINKED_LEADS", "DIFFERENCES_STAY"})
     void noticesThatARuleIsMissing(Rule rule) {
         for (long seed = 1; seed <= MUTANT_SEEDS; seed++) {
             try {

@@ -100,6 +100,7 @@ public final class Mutants {
         tests.put(PgRules.Rule.RECORD_GIVES_WAY, "RecordBudgetTest");
         tests.put(PgRules.Rule.RECORD_RENEWED, "RecordUpgradeTest");
         tests.put(PgRules.Rule.UPGRADE_SCRUBS_ALL, "RecordUpgradeTest");
+        tests.put(PgRules.Rule.DIFFERENCES_KEPT, "DifferingReplicasTest");
         tests.put(PgRules.Rule.ERASE_HELD, "CatchUpRulesTest");
         tests.put(PgRules.Rule.RECONCILE_WHOLE, "CatchUpRulesTest");
 
@@ -112,6 +113,7 @@ public final class Mutants {
             }
         }
         tests.put(HealingRules.Rule.LINKED_LEADS, "BrokenLinkTest");
+        tests.put(HealingRules.Rule.DIFFERENCES_STAY, "DifferingReplicasTest");
         tests.put(FenceRules.Rule.LINKED_OWNERS, "BrokenLinkTest");
         return tests;
     }

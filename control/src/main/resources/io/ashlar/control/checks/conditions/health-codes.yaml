@@ -613,17 +613,18 @@ RECOVERY_OPEN:
 REPLICAS_INCONSISTENT:
   cause: >-
     A scrub found replicas that differ, although their checksums are right. It has repaired them from the majority.
-    Without a majority, as with two replicas, it has changed none, and `ashlar scrub status` lists the blocks. A disk
+    Without a majority, as with two replicas, it has changed none, and the message lists the blocks. A disk
     lost or misplaced a write, or a replica
     [caught up with old data](dev/protocol.md#change-records-of-format-version-5).
-  effect: Reads may have been wrong, and those of listed blocks still may be.
+  effect: >-
+    Reads may have been wrong, and those of listed blocks still may be. All their copies are kept: drains of their nodes
+    and moves of their volume wait. Only a lost disk or node takes its copy with it.
   remedy: >-
-    Save the logs with `ashlar support-bundle`. If blocks are listed, bring back any missing replica and scrub again.
-    If they stay, [restore a backup](backups.md#restore) or overwrite them. **Until then, do not drain or replace their
-    disks or change the number of replicas**, which may discard the only correct copy. Afterwards [replace the
+    Save the logs with `ashlar support-bundle`. If blocks are listed, [restore a backup](backups.md#restore), or
+    overwrite them and delete the snapshots that have them. Afterwards [replace the
     disk](disks.md#take-out-a-disk-that-works) that differed, unless a catch-up was the cause.
     [Restart the node](operations.md#stop-or-restart-a-node) that the condition names, to clear its count.
-  confirm: It does not return after `ashlar scrub start --deep`.
+  confirm: It is gone after `ashlar scrub start --deep`, with all nodes up.
 
 RESTORE_STALLED:
   cause: A node cannot read the backup or image from which a volume is [filled](backups.md#while-a-volume-fills).

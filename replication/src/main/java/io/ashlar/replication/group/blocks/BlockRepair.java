@@ -69,6 +69,7 @@ public final class BlockRepair {
     private final Replica replica;
     private final RangeLock gate;
     private final Suspects suspects;
+    private final Differences differences;
     private List<CommitWait> commitWaits = new ArrayList<>();
     private final Map<Long, FetchWait> fetches = new HashMap<>();
     private final List<BlockRange> requestedRepairs = new ArrayList<>();
@@ -81,10 +82,23 @@ public final class BlockRepair {
         this.replica = group.replica();
         this.gate = group.environment().rules().has(Rule.REPAIR_ENTRY) ? gate : new RangeLock();
         this.suspects = new Suspects(group);
+        this.differences = new Differences(group);
     }
 
     public Suspects suspects() {
         return suspects;
+    }
+
+    public Differences differences() {
+        return differences;
+    }
+
+    /**
+     * Like {@link #readLocal}, for blocks that are stored elsewhere and then trimmed. Also passes
+     * null if their replicas may differ.
+     */
+    public void readToMove(BlockRange range, Consumer<@Nullable Blocks> done) {
+        readLocal(range, blocks -> done.accept(differences.protects(range) ? null : blocks));
     }
 
     /**

@@ -232,7 +232,7 @@ final class ChunkCoder {
         term.gate.acquire(
                 range,
                 () ->
-                        term.repair.readLocal(
+                        term.repair.readToMove(
                                 range,
                                 blocks -> {
                                     term.gate.release(range);

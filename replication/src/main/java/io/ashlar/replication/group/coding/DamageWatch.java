@@ -8,7 +8,6 @@ import io.ashlar.metadata.cluster.GroupDamage.Kind;
 import io.ashlar.metadata.cluster.GroupDamage.MapLoss;
 import io.ashlar.metadata.cluster.GroupDamage.Range;
 import io.ashlar.metadata.cluster.PgConfig;
-import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgRules.Rule;
@@ -78,6 +77,9 @@ final class DamageWatch extends Job<DamageWatch.Checks> {
     /** Null if the entries have changed since it was computed. */
     private @Nullable GroupDamage summary;
 
+    /** The scrub's ranges that the summary has. */
+    private List<Range> differing = List.of();
+
     private BiConsumer<ChunkId, BitSet> cleared = (_, _) -> {};
     private long reportNanos;
     private long plannedNanos;
@@ -86,7 +88,7 @@ final class DamageWatch extends Job<DamageWatch.Checks> {
         super(term);
         this.term = term;
         this.encoding = encoding;
-        inherited = recorded();
+        inherited = recorded().without(Kind.DIFFERING);
         reportNanos = nanos();
         plannedNanos = reportNanos;
         isInheritedDue = !inherited.equals(GroupDamage.NONE);
@@ -99,8 +101,7 @@ final class DamageWatch extends Job<DamageWatch.Checks> {
     }
 
     private GroupDamage recorded() {
-        Pool pool = group.view().pools().get(group.id().pool());
-        return pool == null ? GroupDamage.NONE : pool.damage().of(group.id());
+        return group.view().damageOf(group.id());
     }
 
     private List<Range> inheritedIn(ChunkId chunk) {
@@ -383,10 +384,14 @@ final class DamageWatch extends Job<DamageWatch.Checks> {
     }
 
     private GroupDamage summary() {
-        if (summary != null) {
+        List<Range> scrubbed =
+                group.view().versions().isFormat6() ? repair.differences().ranges() : List.of();
+        if (summary != null && scrubbed.equals(differing)) {
             return summary;
         }
+        differing = scrubbed;
         List<Range> all = new ArrayList<>(inherited.ranges());
+        all.addAll(differing);
         entries.values().stream()
                 .flatMap(entry -> entry.ranges.stream())
                 .filter(range -> inherited.ranges().stream().noneMatch(old -> old.covers(range)))

@@ -274,7 +274,7 @@ final class ChunkReclaim extends TermWork {
                         write(plan, copy, blocks, next);
                     }
                 };
-        gate.acquire(from, () -> repair.readLocal(from, onRead));
+        gate.acquire(from, () -> repair.readToMove(from, onRead));
     }
 
     private void write(Plan plan, Copy copy, Blocks blocks, Runnable then) {

@@ -14,6 +14,7 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.ScrubSettings;
 import io.ashlar.replication.ScrubStatus;
+import io.ashlar.replication.group.blocks.Differences;
 import io.ashlar.replication.group.blocks.StripeCheck;
 import io.ashlar.replication.group.jobs.Job;
 import io.ashlar.replication.group.jobs.Pass;
@@ -179,6 +180,10 @@ public final class Scrub extends Job<Scrub.Comparison> {
     final class Comparison extends Pass<Piece> {
         private final ScrubRecord.Order order;
         private final ScrubBudget budget;
+        private final Differences.Findings differing;
+
+        /** Whether a replica was missing from a comparison. */
+        private boolean hasLackedTarget;
 
         private Optional<ChunkId> cursor;
         private boolean isListed;
@@ -202,6 +207,7 @@ public final class Scrub extends Job<Scrub.Comparison> {
             this.cursor =
                     record.comparedTo(order)
                             .or(() -> order.volume().flatMap(volume -> ChunkId.before(volume, 0)));
+            this.differing = repair.differences().begin(order.volume(), cursor);
         }
 
         @Override
@@ -216,6 +222,9 @@ public final class Scrub extends Job<Scrub.Comparison> {
                 return;
             }
             done.run();
+            if (order.deep() && !hasLackedTarget) {
+                differing.replaceFormer();
+            }
             record.ended(order, nanos());
             if (order.isForJob()) {
                 group.finishJob(order.job());
@@ -268,6 +277,7 @@ public final class Scrub extends Job<Scrub.Comparison> {
 
         /** Merges the members' chunk lists, up to the point that all of them have reached. */
         private List<ChunkId> merge(SortedMap<NodeId, List<ChunkId>> found) {
+            hasLackedTarget |= primary.config().lacksTarget();
             TreeSet<ChunkId> all = new TreeSet<>();
             found.values().forEach(all::addAll);
             cursor =
@@ -406,6 +416,7 @@ public final class Scrub extends Job<Scrub.Comparison> {
                 interrupt("another node may have become primary");
                 return;
             }
+            hasLackedTarget |= primary.config().lacksTarget();
             ArrayDeque<Repair> repairs = new ArrayDeque<>();
             for (var copy : copies.entrySet()) {
                 if (copy.getValue().count() != range.count()) {
@@ -422,14 +433,16 @@ public final class Scrub extends Job<Scrub.Comparison> {
                     case EQUAL -> {}
                     case REPAIR -> repairs.addLast(new Repair(block, verdict));
                     case REPAIR_INCONSISTENT -> {
-                        reportInconsistent(block, copies, i, "repaired as " + verdict.sources());
-                        repairs.addLast(new Repair(block, verdict));
+                        // A replica that was copied from the primary meanwhile has no own vote.
+                        if (repair.differences().protects(block)) {
+                            onUndecided(block, copies, i);
+                        } else {
+                            reportInconsistent(
+                                    block, copies, i, "repaired as " + verdict.sources());
+                            repairs.addLast(new Repair(block, verdict));
+                        }
                     }
-                    case UNDECIDED -> {
-                        reportInconsistent(
-                                block, copies, i, "not repaired, since the correct one is unknown");
-                        reportUnrecoverable(block);
-                    }
+                    case UNDECIDED -> onUndecided(block, copies, i);
                     case LOST -> {
                         reportUnrecoverable(block);
                         repair.suspects().add(block.chunk());
@@ -445,6 +458,14 @@ public final class Scrub extends Job<Scrub.Comparison> {
                 release();
             }
             repair(repairs, () -> done.accept(storedBytes));
+        }
+
+        private void onUndecided(
+                BlockRange block, SortedMap<NodeId, Inspection> copies, int index) {
+            reportInconsistent(
+                    block, copies, index, "not repaired, since the correct one is unknown");
+            reportUnrecoverable(block);
+            differing.add(block);
         }
 
         /**
