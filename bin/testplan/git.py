@@ -54,10 +54,11 @@ class Git:
             return self._run("write-tree", "--missing-ok", environment=own)
 
     def last_change(self) -> float:
-        """The newest ctime of these files. It also shows an edit that was undone."""
+        """The newest ctime of these files. It also shows an edit that was undone. A deletion changes a directory."""
         names = self._run("ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0")
         files = (self._root / name for name in names if name)
-        return max((file.lstat().st_ctime for file in files if os.path.lexists(file)), default=0)
+        nearest = (next(filter(os.path.lexists, (file, *file.parents))) for file in files)
+        return max((path.lstat().st_ctime for path in nearest), default=0)
 
     def describe(self, tree: str) -> str:
         """The current commit, with "+" if the tree differs from it."""

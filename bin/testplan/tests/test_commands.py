@@ -4,6 +4,7 @@ import contextlib
 import io
 import subprocess
 import tempfile
+import time
 import unittest
 from pathlib import Path
 
@@ -194,6 +195,17 @@ class CommandsTest(unittest.TestCase):
 
             self.assertTrue(self.begin())
             self.assertEqual([], self.excluded())
+
+    def test_a_deletion_during_a_run_discards_its_results(self):
+        run = self.begin()
+        time.sleep(0.05)  # ctimes are coarser than the run's clock
+        (self.root / "cli/src/main/code").unlink()
+        self.report(run, "AIT")
+        self.call("status")
+        self.write("cli/src/main/code", "first")
+
+        self.assertTrue(self.begin())
+        self.assertEqual([], self.excluded())
 
     def test_some_classes_run_again_if_maven_failed_after_them(self):
         run = self.begin(only=["p.AIT"])

@@ -121,7 +121,7 @@ public final class PlacementController {
             if (!(change.orElse(null)
                     instanceof ClusterCommand.SplitPool)) { // smaller groups move less
                 plans.retarget(state, pool, situation.leaving(), situation.silent(), links)
-                        .forEach(moves::plan);
+                        .forEach(moves::take);
             }
         }
         commands.addAll(JobController.step(situation, fragments, moves.uneven, votes, stamp));
@@ -218,10 +218,9 @@ public final class PlacementController {
             return pool == null || pool.layout().isMetBy(targets, pool.replicas(), state.nodes());
         }
 
-        /** The targets that stay, and as many of the planned ones as are missing. */
-        private Placement withMissing(
-                PgConfig group, SortedSet<NodeId> staying, SortedSet<NodeId> planned) {
-            TreeSet<NodeId> targets = new TreeSet<>(staying);
+        /** The present targets, and as many of the planned ones as are missing. */
+        private Placement withMissing(PgConfig group, SortedSet<NodeId> planned) {
+            TreeSet<NodeId> targets = new TreeSet<>(group.targets());
             for (NodeId node : planned) {
                 if (targets.size() < planned.size()
                         && targets.stream().map(this::domain).noneMatch(domain(node)::equals)) {
@@ -231,9 +230,7 @@ public final class PlacementController {
                     }
                 }
             }
-            return new Placement(
-                    targets.contains(group.preferred()) ? group.preferred() : targets.first(),
-                    targets);
+            return new Placement(group.preferred(), targets);
         }
 
         private String domain(NodeId node) {
@@ -241,23 +238,11 @@ public final class PlacementController {
             return record == null ? "" : record.failureDomain();
         }
 
-        void plan(PgId pg, Placement planned) {
+        void take(PgId pg, Placement planned) {
             PgConfig group = state.placementGroups().get(pg);
             if (group == null) {
                 return;
             }
-            SortedSet<NodeId> retained = situation.retained(group);
-            if (planned.targets().containsAll(retained)) {
-                take(group, planned);
-                return;
-            }
-            Placement allowed = withMissing(group, retained, planned.targets());
-            if (!allowed.targets().equals(group.targets())) {
-                take(group, allowed);
-            }
-        }
-
-        private void take(PgConfig group, Placement planned) {
             if (planned.targets().equals(group.targets()) && isDraining(planned.primary())) {
                 return; // the drain is paused: the node must not become preferred primary again
             }
@@ -265,8 +250,7 @@ public final class PlacementController {
             uneven += isForEvenness ? 1 : 0;
             boolean awaitsJob =
                     isForEvenness && !mayRebalance && situation.rules().has(Rule.EVEN_BY_JOB);
-            Placement wanted =
-                    awaitsJob ? withMissing(group, group.targets(), planned.targets()) : planned;
+            Placement wanted = awaitsJob ? withMissing(group, planned.targets()) : planned;
             if ((awaitsJob && wanted.targets().equals(group.targets()))
                     || taken.size() >= CHANGES_MAX) {
                 return;
@@ -285,7 +269,7 @@ public final class PlacementController {
                 }
                 note(group, receivers);
             }
-            taken.add(new ClusterCommand.RetargetGroup(group.id(), group.placement(), wanted));
+            taken.add(new ClusterCommand.RetargetGroup(pg, group.placement(), wanted));
         }
     }
 

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.healing;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.NodeRecord.AdminState;
 import io.ashlar.metadata.cluster.PgConfig;
@@ -92,24 +91,6 @@ record Situation(
     boolean isUnderWay(PgConfig group) {
         return !receivers(group, group.targets()).isEmpty()
                 || !group.targets().containsAll(group.members().keySet());
-    }
-
-    /**
-     * The targets that must stay, since each may have the only correct copy of a block
-     * (docs/dev/protocol.md, "Differing replicas").
-     */
-    SortedSet<NodeId> retained(PgConfig group) {
-        TreeSet<NodeId> retained = new TreeSet<>();
-        if (rules.has(Rule.DIFFERENCES_STAY)
-                && !state.damageOf(group.id()).ranges(GroupDamage.Kind.DIFFERING).isEmpty()) {
-            group.targets().stream().filter(node -> !isLost(node)).forEach(retained::add);
-        }
-        return retained;
-    }
-
-    private boolean isLost(NodeId id) {
-        NodeRecord node = state.nodes().get(id);
-        return node == null || node.devices().isEmpty() || away.contains(id);
     }
 
     /** Whether a node is a member or target of a group. */
