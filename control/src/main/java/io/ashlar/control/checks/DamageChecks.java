@@ -55,7 +55,7 @@ record DamageChecks(ClusterSurvey survey, Raised raised) {
                                 HealthCode.REPLICAS_INCONSISTENT,
                                 Subjects.volume(volume),
                                 describe(volume, ranges, "have replicas that differ"),
-                                "restore a backup, or overwrite the blocks and delete the snapshots that contain them; then run 'ashlar scrub start --deep'. A listed range may also include intact blocks"));
+                                "restore a backup and purge this volume, or overwrite the blocks and delete the snapshots that contain them; only then run 'ashlar scrub start --deep'. A listed range may also include intact blocks"));
         for (Pool pool : state.pools().values()) {
             if (pool.damage().isPartial() && !pool.damage().ranges(Kind.LOST).isEmpty()) {
                 raised.add(

@@ -108,6 +108,16 @@ public record GroupDamage(List<Range> ranges, boolean isPartial, List<MapLoss> m
         return ranges.stream().filter(range -> range.kind == kind).toList();
     }
 
+    public boolean hasDifferences() {
+        return ranges.stream().anyMatch(range -> range.kind == Kind.DIFFERING);
+    }
+
+    /** Whether the replicas of this volume's layers may differ. */
+    public boolean mayDiffer(VolumeId volume) {
+        return ranges(Kind.DIFFERING).stream()
+                .anyMatch(range -> isPartial || range.volume.equals(volume));
+    }
+
     public GroupDamage without(Kind kind) {
         return new GroupDamage(
                 ranges.stream().filter(range -> range.kind != kind).toList(), isPartial, maps);

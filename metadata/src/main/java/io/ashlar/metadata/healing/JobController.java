@@ -267,16 +267,23 @@ final class JobController {
         if (obstacle != null) {
             return Progress.running(left, obstacle + ", or cancel this");
         }
-        if (state.placementGroups().values().stream()
-                .anyMatch(group -> situation.retained(group).contains(node))) {
-            return Progress.running(
-                    left,
-                    "it keeps the groups whose replicas differ, since it may have the only correct copy; see 'ashlar health', or cancel this");
-        }
         if (left == 0) {
             return Progress.running(0, "it owns " + volumes + " volumes yet");
         }
-        return Progress.running(left, fragmentsNote());
+        return Progress.running(left, moveNote(group -> Situation.holds(group, node)));
+    }
+
+    /** The note of a job that moves these groups, and fragments. */
+    private String moveNote(Predicate<PgConfig> isMoved) {
+        return state.placementGroups().values().stream()
+                .filter(isMoved)
+                .flatMap(group ->
+                        state.damageOf(group.id()).ranges(GroupDamage.Kind.DIFFERING).stream())
+                .findFirst()
+                .map(range ->
+                        "the replicas of %s differ, and none is deleted; see REPLICAS_INCONSISTENT in docs/health-codes.md, or cancel this"
+                                .formatted(state.nameOf(range.volume())))
+                .orElseGet(this::fragmentsNote);
     }
 
     private Progress rebuild(ProcessId process) {
@@ -315,7 +322,7 @@ final class JobController {
                                 .count();
         return left == 0
                 ? new Progress(State.DONE, 0, "")
-                : Progress.running(left, fragmentsNote());
+                : Progress.running(left, moveNote(situation::isUnderWay));
     }
 
     private Progress scrub(JobRecord job, JobKind.Scrub scrub) {
@@ -373,13 +380,16 @@ final class JobController {
             return "";
         }
         boolean isDamaged =
-                Stream.of(GroupDamage.Kind.LOST, GroupDamage.Kind.UNAVAILABLE)
+                Stream.of(
+                                GroupDamage.Kind.LOST,
+                                GroupDamage.Kind.UNAVAILABLE,
+                                GroupDamage.Kind.DIFFERING)
                         .flatMap(kind -> pool.damage().ranges(kind).stream())
                         .anyMatch(range ->
                                 range.volume().equals(volume.id())
                                         || volume.layers().sources().contains(range.volume()));
         return isDamaged
-                ? "it cannot copy the unreadable blocks that 'ashlar health' names; write or discard them, delete the snapshots that have them, or cancel this"
+                ? "it cannot copy the damaged blocks that 'ashlar health' names; write or discard them, delete the snapshots that have them, or cancel this"
                 : "";
     }
 

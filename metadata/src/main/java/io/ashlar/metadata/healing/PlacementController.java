@@ -238,9 +238,19 @@ public final class PlacementController {
             return record == null ? "" : record.failureDomain();
         }
 
+        /** See docs/dev/protocol.md, "Differing replicas". */
+        private boolean keepsTargets(PgConfig group) {
+            Pool pool = state.pools().get(group.id().pool());
+            return state.damageOf(group.id()).hasDifferences()
+                    && pool != null
+                    && group.isWhole(pool)
+                    && situation.rules().has(Rule.DIFFERENCES_STAY);
+        }
+
         void take(PgId pg, Placement planned) {
             PgConfig group = state.placementGroups().get(pg);
-            if (group == null) {
+            if (group == null
+                    || (!planned.targets().equals(group.targets()) && keepsTargets(group))) {
                 return;
             }
             if (planned.targets().equals(group.targets()) && isDraining(planned.primary())) {

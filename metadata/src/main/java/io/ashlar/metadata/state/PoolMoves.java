@@ -1,7 +1,6 @@
 package io.ashlar.metadata.state;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.jobs.JobKind.MovePool;
 import io.ashlar.metadata.jobs.JobRecord;
@@ -73,8 +72,11 @@ public final class PoolMoves {
                     "the volume has locked snapshots, and waits until pool %s has changed its code; wait, or cancel this"
                             .formatted(to.name()));
         }
-        if (from.damage().ranges(GroupDamage.Kind.DIFFERING).stream()
-                .anyMatch(range -> range.volume().equals(volume.id()))) {
+        if (from.damage().groups().values().stream()
+                .anyMatch(damage ->
+                        damage.mayDiffer(volume.id())
+                                || volume.layers().sources().stream()
+                                        .anyMatch(damage::mayDiffer))) {
             return Optional.of(
                     "the volume has blocks whose replicas differ, and the move would keep only one copy; see 'ashlar health', or cancel this");
         }

@@ -107,7 +107,8 @@ final class ReplicaRemoval {
                 && pool != null
                 && !config.members().containsKey(self)
                 && !config.targets().contains(self)
-                && config.isWhole(pool);
+                && config.isWhole(pool)
+                && !state.damageOf(pg).hasDifferences();
     }
 
     private void drop() {

@@ -17,9 +17,11 @@ import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.healing.HealingRules;
 import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobKind.MovePool;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.JobStamp;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -47,6 +49,9 @@ final class DifferingReplicasTest {
     private static final long SEED = 132;
     private static final int CHUNK_BLOCKS = 64;
     private static final int BLOCK = CHUNK_BLOCKS + 7;
+
+    private static final HealingRules MOVING =
+            HealingRules.without(HealingRules.Rule.DIFFERENCES_STAY);
 
     /** What would keep only the primary's copy. */
     enum Change {
@@ -108,17 +113,40 @@ final class DifferingReplicasTest {
 
         assertThat(copyOn(secondary)).isEqualTo(correct);
         assertThat(group().members()).containsKey(secondary);
+        assertThat(group().targets()).contains(secondary);
         assertThat(isReported()).isTrue();
+    }
+
+    /** As when a scrub finds the difference during a move. */
+    @ParameterizedTest
+    @EnumSource(names = {"DRAIN", "FEWER_REPLICAS", "MORE_REPLICAS"})
+    void itAlsoSurvivesIfTheTargetsChange(Change change) {
+        start(PgRules.ALL, MOVING);
+        var before = group().targets();
+        make(change);
+
+        assertThat(group().targets()).isNotEqualTo(before);
+        assertThat(group().members()).containsKey(secondary);
+        assertThat(copyOn(secondary)).isEqualTo(correct);
+    }
+
+    @Test
+    void aCloneIsNeitherFlattenedNorMoved() {
+        start(PgRules.ALL, HealingRules.ALL);
+        VolumeId clone = contents.cloneOf(snapshots.getLast(), "clone");
+        var flatten = new JobKind.Flatten(clone, contents.record(clone).layers().since());
+        apply(new JobCommand.StartJob(flatten, new JobStamp(secondary, 0, true)));
+        run(30);
+
+        assertThat(contents.record(clone).layers().sources()).contains(volume);
+        assertThat(PoolMoves.obstacle(cluster.newest(), MovePool.to(clone, group().id().pool(), 0)))
+                .isPresent();
     }
 
     @ParameterizedTest
     @EnumSource
     void withoutTheRulesItIsLost(Change change) {
-        if (change == Change.DRAIN || change == Change.FEWER_REPLICAS) {
-            start(PgRules.ALL, HealingRules.without(HealingRules.Rule.DIFFERENCES_STAY));
-        } else {
-            start(PgRules.without(PgRules.Rule.DIFFERENCES_KEPT), HealingRules.ALL);
-        }
+        start(PgRules.without(PgRules.Rule.DIFFERENCES_KEPT), MOVING);
         make(change);
 
         assertThat(group().members().keySet()).noneMatch(node -> copyOn(node).equals(correct));
@@ -160,7 +188,7 @@ final class DifferingReplicasTest {
                 .extracting(JobRecord::note)
                 .singleElement()
                 .asString()
-                .contains("replicas differ");
+                .contains("the replicas of volume v differ");
         assertThat(PoolMoves.obstacle(cluster.newest(), move))
                 .hasValueSatisfying(text -> assertThat(text).contains("replicas differ"));
 
@@ -177,15 +205,17 @@ final class DifferingReplicasTest {
     }
 
     @Test
-    void aLostNodeIsStillRebuilt() {
+    void aNodeThatWasAwayIsRebuiltAndKeepsItsCopy() {
         start(PgRules.ALL, HealingRules.ALL);
         rebuildAfter(Duration.ofSeconds(20));
-        NodeId lost = group().primary();
-        cluster.kill(lost);
+        cluster.kill(secondary);
         run(60);
+        assertThat(group().members()).hasSize(2).doesNotContainKey(secondary);
 
-        assertThat(group().members()).hasSize(2).doesNotContainKey(lost);
-        assertThat(group().members().keySet()).allMatch(node -> copyOn(node).equals(correct));
+        cluster.restart(secondary);
+        run(60);
+        assertThat(copyOn(secondary)).isEqualTo(correct);
+        assertThat(isReported()).isTrue();
     }
 
     private void rebuildAfter(Duration away) {

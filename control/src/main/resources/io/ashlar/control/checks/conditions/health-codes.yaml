@@ -617,14 +617,14 @@ REPLICAS_INCONSISTENT:
     lost or misplaced a write, or a replica
     [caught up with old data](dev/protocol.md#change-records-of-format-version-5).
   effect: >-
-    Reads may have been wrong, and those of listed blocks still may be. All their copies are kept: drains of their nodes
-    and moves of their volume wait. Only a lost disk or node takes its copy with it.
+    Reads may have been wrong, and those of listed blocks still may be. Drains of their nodes wait, as do moves and flattens
+    of their volumes. A replica that is rebuilt or catches up may get the wrong copy; the blocks then stay listed.
   remedy: >-
-    Save the logs with `ashlar support-bundle`. If blocks are listed, [restore a backup](backups.md#restore), or
-    overwrite them and delete the snapshots that have them. Afterwards [replace the
+    Save the logs with `ashlar support-bundle`. If blocks are listed, [restore a backup](backups.md#restore) and purge
+    the old volume, or overwrite them and delete the snapshots that have them. Afterwards [replace the
     disk](disks.md#take-out-a-disk-that-works) that differed, unless a catch-up was the cause.
     [Restart the node](operations.md#stop-or-restart-a-node) that the condition names, to clear its count.
-  confirm: It is gone after `ashlar scrub start --deep`, with all nodes up.
+  confirm: Then run `ashlar scrub start --deep` with all nodes up; a scheduled scrub does not clear the list.
 
 RESTORE_STALLED:
   cause: A node cannot read the backup or image from which a volume is [filled](backups.md#while-a-volume-fills).

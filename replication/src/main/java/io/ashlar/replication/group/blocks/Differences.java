@@ -23,9 +23,23 @@ public final class Differences {
     private final GroupContext group;
     private List<Range> ranges;
 
+    /** Whether an earlier primary may have found more than it could record. */
+    private boolean isPartial;
+
     Differences(GroupContext group) {
         this.group = group;
-        ranges = group.view().damageOf(group.id()).ranges(Kind.DIFFERING);
+        GroupDamage recorded = group.view().damageOf(group.id());
+        ranges = recorded.ranges(Kind.DIFFERING);
+        isPartial = recorded.isPartial() && !ranges.isEmpty();
+    }
+
+    public boolean isPartial() {
+        return isPartial;
+    }
+
+    /** Whether every member must be kept. */
+    public boolean protectsAny() {
+        return !ranges().isEmpty() && group.environment().rules().has(Rule.DIFFERENCES_KEPT);
     }
 
     /** The ranges of the volumes that the pool still has. */
@@ -37,10 +51,9 @@ public final class Differences {
 
     /** Whether no copy of these blocks may be replaced, since it may be the only correct one. */
     public boolean protects(BlockRange blocks) {
-        return !ranges.isEmpty()
-                && group.environment().rules().has(Rule.DIFFERENCES_KEPT)
+        return protectsAny()
                 && rangeOf(blocks) instanceof Range range
-                && ranges.stream().anyMatch(range::overlaps);
+                && (isPartial || ranges.stream().anyMatch(range::overlaps));
     }
 
     /**
@@ -76,6 +89,7 @@ public final class Differences {
         public void replaceFormer() {
             if (!ranges.isEmpty()) {
                 List<Range> kept = ranges.stream().filter(range -> !wasCompared(range)).toList();
+                isPartial &= only.isPresent() || after.isPresent();
                 ranges = found;
                 kept.forEach(range -> ranges = with(ranges, range));
                 group.markActive();

@@ -62,6 +62,8 @@ final class DamageWatch extends Job<DamageWatch.Checks> {
         long pauseNanos;
     }
 
+    private record Scrubbed(List<Range> ranges, boolean isPartial) {}
+
     private final CodingTerm term;
     private final Encoding encoding;
     private final NavigableMap<ChunkId, Entry> entries = new TreeMap<>();
@@ -77,8 +79,8 @@ final class DamageWatch extends Job<DamageWatch.Checks> {
     /** Null if the entries have changed since it was computed. */
     private @Nullable GroupDamage summary;
 
-    /** The scrub's ranges that the summary has. */
-    private List<Range> differing = List.of();
+    /** What the summary has of the scrubs' findings. */
+    private Scrubbed differing = new Scrubbed(List.of(), false);
 
     private BiConsumer<ChunkId, BitSet> cleared = (_, _) -> {};
     private long reportNanos;
@@ -386,12 +388,13 @@ final class DamageWatch extends Job<DamageWatch.Checks> {
     private GroupDamage summary() {
         List<Range> scrubbed =
                 group.view().versions().isFormat6() ? repair.differences().ranges() : List.of();
-        if (summary != null && scrubbed.equals(differing)) {
+        var found = new Scrubbed(scrubbed, repair.differences().isPartial() && !scrubbed.isEmpty());
+        if (summary != null && found.equals(differing)) {
             return summary;
         }
-        differing = scrubbed;
+        differing = found;
         List<Range> all = new ArrayList<>(inherited.ranges());
-        all.addAll(differing);
+        all.addAll(scrubbed);
         entries.values().stream()
                 .flatMap(entry -> entry.ranges.stream())
                 .filter(range -> inherited.ranges().stream().noneMatch(old -> old.covers(range)))
@@ -405,10 +408,11 @@ final class DamageWatch extends Job<DamageWatch.Checks> {
         List<Range> kept = joined;
         if (joined.size() > countMax) {
             // The range with the most damaged fragments determines the guaranteed redundancy.
+            // One differing range of a partial record protects the whole group.
             Range weakest = Collections.max(joined, Comparator.comparingInt(Range::fragments));
             kept =
                     Stream.concat(
-                                    Stream.of(weakest),
+                                    Stream.concat(Stream.of(weakest), scrubbed.stream().limit(1)),
                                     joined.stream()
                                             .sorted(
                                                     Comparator.comparing(Range::kind)
@@ -420,7 +424,7 @@ final class DamageWatch extends Job<DamageWatch.Checks> {
         summary =
                 new GroupDamage(
                         kept,
-                        inherited.isPartial() || kept.size() < joined.size(),
+                        inherited.isPartial() || found.isPartial() || kept.size() < joined.size(),
                         Stream.concat(
                                         inherited.maps().stream(),
                                         entries.values().stream()

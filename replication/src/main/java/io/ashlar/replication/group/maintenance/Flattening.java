@@ -172,6 +172,11 @@ public final class Flattening extends Job<Flattening.Copy> {
                 onUnread(range, step);
                 return;
             }
+            if (inheritsDifference(range)) {
+                gate.release(range);
+                cancel();
+                return;
+            }
             seen.read(
                     range,
                     blocks -> {
@@ -179,6 +184,13 @@ public final class Flattening extends Job<Flattening.Copy> {
                         gate.release(range);
                     },
                     () -> onUnread(range, step));
+        }
+
+        private boolean inheritsDifference(BlockRange range) {
+            return record().layers().sources().stream()
+                    .map(source -> new ChunkId(source, ChunkId.FIRST_LAYER, range.chunk().index()))
+                    .map(chunk -> new BlockRange(chunk, range.first(), range.count()))
+                    .anyMatch(repair.differences()::protects);
         }
 
         private void onUnread(BlockRange range, Step step) {

@@ -222,7 +222,9 @@ public final class Scrub extends Job<Scrub.Comparison> {
                 return;
             }
             done.run();
-            if (order.deep() && !hasLackedTarget) {
+            // Equal copies may all be from the wrong one, so only an operator's scrub ends a
+            // report.
+            if (order.deep() && order.isForJob() && !hasLackedTarget) {
                 differing.replaceFormer();
             }
             record.ended(order, nanos());

@@ -161,7 +161,8 @@ public final class Membership {
         PgConfig config = primary.config();
         if (config.targets().containsAll(config.members().keySet())
                 || !isWhole(config)
-                || !primary.hasLease()) {
+                || !primary.hasLease()
+                || primary.repair().differences().protectsAny()) {
             return Set.of();
         }
         Set<NodeId> extra = new TreeSet<>(config.members().keySet());
