@@ -125,6 +125,7 @@ final class Export {
 
     /** Exports to a pipe. That cannot be resumed, so a temporary snapshot is deleted on failure. */
     String toPipe(OutputStream pipe) {
+        refusePlaintext();
         SnapshotName snapshot = named == null ? take() : new SnapshotName(volume, named);
         boolean goes = named == null;
         Thread atEnd = Thread.ofPlatform().unstarted(() -> drop(snapshot));
@@ -133,7 +134,6 @@ final class Export {
         }
         try {
             Schemas.Snapshot seen = retrying.call(snapshot.show());
-            tellIfInClear("standard output");
             OutputStream out = new BufferedOutputStream(pipe, 1 << 16);
             ExportSink sink =
                     format == Format.stream
@@ -172,6 +172,7 @@ final class Export {
         if (format == Format.qcow2) {
             QemuImg.check("qcow2 is written by", "export raw");
         }
+        refusePlaintext();
         Path part = file.resolveSibling(file.getFileName() + ".part");
         Begun begun = resume ? begun(part) : null;
         if (begun == null && !resume && Files.exists(part)) {
@@ -194,7 +195,6 @@ final class Export {
         try {
             var reply = retrying.send(snapshot.show());
             Schemas.Snapshot seen = reply.value();
-            tellIfInClear(file.toString());
             String summary = "it was all there";
             if (begun == null || !begun.isWhole()) {
                 try (ExportSink sink = open(part, begun, seen, isOwn)) {
@@ -431,15 +431,12 @@ final class Export {
         return Boolean.TRUE.equals(source().encrypted());
     }
 
-    /** Warns about unencrypted output; only streams can be encrypted. */
-    private void tellIfInClear(String file) {
+    /** Only streams can be encrypted. */
+    private void refusePlaintext() {
         if (format != Format.stream && !clear && isEncrypted()) {
-            err.println(
-                    "ashlar: volume "
-                            + volume
-                            + " is encrypted, but "
-                            + file
-                            + " has its contents unencrypted; '--format stream' encrypts them");
+            throw CliException.failed(
+                    "volume %s is encrypted, but a %s image is not; give '--format stream', or --clear to export it unencrypted"
+                            .formatted(volume, format));
         }
     }
 

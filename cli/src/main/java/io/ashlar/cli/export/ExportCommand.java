@@ -63,8 +63,9 @@ public final class ExportCommand implements Runnable {
     @Option(
             names = "--clear",
             description =
-                    "Export an encrypted volume unencrypted. By default its stream is encrypted,"
-                            + " and can be imported by clusters with the same cluster key.")
+                    "Export an encrypted volume unencrypted, as raw and qcow2 need. By default its"
+                            + " stream is encrypted, and can be imported by clusters with the same"
+                            + " cluster key.")
     private boolean clear;
 
     @Option(names = "--resume", description = "Resume an interrupted export.")

@@ -173,14 +173,21 @@ class ExportTest {
         assertThat(cluster.snapshots).containsOnlyKeys("monday");
     }
 
-    /** Protects who needs the contents elsewhere, and who does not know that they are in clear. */
+    /** An encrypted volume is exported as plaintext only on request. */
     @Test
-    void whatIsInClearIsSaidToBe() throws IOException {
+    void plaintextNeedsAnOption() throws IOException {
         System.arraycopy(HIDDEN.getBytes(StandardCharsets.US_ASCII), 0, cluster.contents, 0, 32);
         cluster.volumes.put(
                 "db", "{\"name\": \"db\", \"logicalBlockBytes\": 512, \"encrypted\": true}");
-        assertThat(cluster.ashlar("volume", "export", "db@monday", file("raw"))).isZero();
-        assertThat(cluster.err.toString()).contains("db is encrypted", "unencrypted");
+        for (String target : new String[] {file("raw"), "-"}) {
+            assertThat(cluster.ashlar("volume", "export", "db", target)).isEqualTo(1);
+            assertThat(cluster.err.toString()).contains("db is encrypted", "--clear");
+        }
+        assertThat(files).isEmptyDirectory();
+        assertThat(cluster.snapshots).containsOnlyKeys("monday");
+        assertThat(cluster.ashlar("volume", "export", "db@monday", file("raw"), "--clear"))
+                .isZero();
+        assertThat(isInClear("raw")).isTrue();
         assertThat(
                         cluster.ashlar(
                                 "volume",

@@ -235,7 +235,7 @@ final class EveryVerbIT {
                 .isEqualTo(verbs.run("snapshot show", "page@first").path("id"));
         for (String volume : new String[] {"page", "page-copy"}) {
             Path back = cluster.directory().resolve(volume + ".back");
-            verbs.run("volume export", volume + "@first", back.toString());
+            verbs.run("volume export", volume + "@first", back.toString(), "--clear");
             try (InputStream in = Files.newInputStream(back)) {
                 assertThat(in.readNBytes(PAGE.length)).isEqualTo(PAGE);
             }

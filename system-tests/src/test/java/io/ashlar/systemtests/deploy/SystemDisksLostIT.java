@@ -168,7 +168,7 @@ final class SystemDisksLostIT {
     }
 
     private static String checksum(String snapshot) {
-        return "rm -f /root/image && ashlar volume export %s /root/image >&2 && sha256sum < /root/image"
+        return "rm -f /root/image && ashlar volume export --clear %s /root/image >&2 && sha256sum < /root/image"
                 .formatted(snapshot);
     }
 }
