@@ -57,6 +57,15 @@ record DamageChecks(ClusterSurvey survey, Raised raised) {
                                 describe(volume, ranges, "have replicas that differ"),
                                 "restore a backup and purge this volume, or overwrite the blocks and delete the snapshots that contain them; only then run 'ashlar scrub start --deep'. A listed range may also include intact blocks"));
         for (Pool pool : state.pools().values()) {
+            if (pool.damage().groups().values().stream()
+                    .anyMatch(damage -> damage.isPartial() && damage.hasDifferences())) {
+                raised.add(
+                        HealthCode.REPLICAS_INCONSISTENT,
+                        Subjects.pool(pool.name()),
+                        "pool %s: more volumes may have replicas that differ than can be listed"
+                                .formatted(pool.name()),
+                        "restore the listed volumes; 'ashlar scrub start --deep' then lists the others");
+            }
             if (pool.damage().isPartial() && !pool.damage().ranges(Kind.LOST).isEmpty()) {
                 raised.add(
                         HealthCode.BLOCKS_LOST,
@@ -79,7 +88,7 @@ record DamageChecks(ClusterSurvey survey, Raised raised) {
             return byName;
         }
         for (VolumeRecord volume : state.volumes().values()) {
-            if (volume.isDeleted()) {
+            if (volume.isDeletedAncestor()) {
                 continue;
             }
             SortedSet<VolumeId> owners = new TreeSet<>(volume.layers().sources());

@@ -38,7 +38,7 @@ public record HealingRules(Set<Rule> off) {
         MAINTENANCE_HOLDS,
         /** A maintenance ends when it expires, or another failure leaves one replica. */
         MAINTENANCE_ENDS,
-        /** A group whose replicas differ keeps its targets while it has all its replicas. */
+        /** A group whose replicas differ keeps its targets, unless it needs a rebuild. */
         DIFFERENCES_STAY
     }
 

@@ -303,6 +303,7 @@ final class JobController {
         long underWay =
                 state.placementGroups().values().stream()
                         .filter(group -> !Situation.holds(group, id) && situation.isUnderWay(group))
+                        .filter(group -> !keepsSurplus(group))
                         .count();
         if (held + underWay == 0) {
             return new Progress(State.DONE, 0, "");
@@ -311,6 +312,11 @@ final class JobController {
         return Progress.running(
                 held + underWay,
                 obstacle == null ? fragmentsNote() : obstacle + ", or start this one");
+    }
+
+    /** Whether a group has all its targets, and removes no member because its replicas differ. */
+    private boolean keepsSurplus(PgConfig group) {
+        return !group.lacksTarget() && state.damageOf(group.id()).hasDifferences();
     }
 
     private Progress rebalance() {

@@ -243,16 +243,34 @@ public final class PlacementController {
             Pool pool = state.pools().get(group.id().pool());
             return state.damageOf(group.id()).hasDifferences()
                     && pool != null
-                    && group.isWhole(pool)
+                    && group.targets().size() >= pool.replicas()
+                    && group.targets().stream().allMatch(node -> hasCopy(group, node))
                     && situation.rules().has(Rule.DIFFERENCES_STAY);
+        }
+
+        /** A draining node keeps its copy through a restart. */
+        private boolean hasCopy(PgConfig group, NodeId id) {
+            NodeRecord node = state.nodes().get(id);
+            return node != null
+                    && !situation.away().contains(id)
+                    && (group.members().containsKey(id)
+                            || (isDraining(id) && !node.devices().isEmpty()));
         }
 
         void take(PgId pg, Placement planned) {
             PgConfig group = state.placementGroups().get(pg);
-            if (group == null
-                    || (!planned.targets().equals(group.targets()) && keepsTargets(group))) {
+            if (group == null) {
                 return;
             }
+            if (planned.targets().containsAll(group.targets()) || !keepsTargets(group)) {
+                move(group, planned);
+            } else if (group.targets().contains(planned.primary())
+                    && !planned.primary().equals(group.preferred())) {
+                move(group, new Placement(planned.primary(), group.targets()));
+            }
+        }
+
+        private void move(PgConfig group, Placement planned) {
             if (planned.targets().equals(group.targets()) && isDraining(planned.primary())) {
                 return; // the drain is paused: the node must not become preferred primary again
             }
@@ -279,7 +297,7 @@ public final class PlacementController {
                 }
                 note(group, receivers);
             }
-            taken.add(new ClusterCommand.RetargetGroup(pg, group.placement(), wanted));
+            taken.add(new ClusterCommand.RetargetGroup(group.id(), group.placement(), wanted));
         }
     }
 

@@ -189,6 +189,11 @@ final class DifferingReplicasTest {
                 .singleElement()
                 .asString()
                 .contains("the replicas of volume v differ");
+        cluster.kill(secondary);
+        run(20);
+        cluster.restart(secondary);
+        run(20);
+        assertThat(group().members()).as("after a restart").containsKey(secondary);
         assertThat(PoolMoves.obstacle(cluster.newest(), move))
                 .hasValueSatisfying(text -> assertThat(text).contains("replicas differ"));
 
@@ -216,6 +221,8 @@ final class DifferingReplicasTest {
         run(60);
         assertThat(copyOn(secondary)).isEqualTo(correct);
         assertThat(isReported()).isTrue();
+        assertThat(cluster.newest().jobs().open())
+                .noneMatch(job -> job.kind() instanceof JobKind.Rebuild);
     }
 
     private void rebuildAfter(Duration away) {

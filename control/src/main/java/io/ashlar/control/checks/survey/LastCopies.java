@@ -40,12 +40,6 @@ public final class LastCopies {
                     "may have the last replica of placement groups %s, since no other works"
                             .formatted(PrintableText.some(groups, GROUPS_NAMED)));
         }
-        if (state.placementGroups().values().stream()
-                .anyMatch(group ->
-                        mayHold(group, node, device)
-                                && state.damageOf(group.id()).hasDifferences())) {
-            return Optional.of("may have the only correct copy of blocks whose replicas differ");
-        }
         for (Pool pool : state.pools().values()) {
             if (pool.coding().holders().containsKey(device)
                     && rules.reachableFragments(pool).spare() < 0) {

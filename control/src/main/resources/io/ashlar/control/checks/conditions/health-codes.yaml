@@ -619,6 +619,7 @@ REPLICAS_INCONSISTENT:
   effect: >-
     Reads may have been wrong, and those of listed blocks still may be. Drains of their nodes wait, as do moves and flattens
     of their volumes. A replica that is rebuilt or catches up may get the wrong copy; the blocks then stay listed.
+    Before format version 6 nothing waits, so do not drain nodes or move volumes until you have restored the blocks.
   remedy: >-
     Save the logs with `ashlar support-bundle`. If blocks are listed, [restore a backup](backups.md#restore) and purge
     the old volume, or overwrite them and delete the snapshots that have them. Afterwards [replace the

@@ -42,9 +42,9 @@ public final class Differences {
         return !ranges().isEmpty() && group.environment().rules().has(Rule.DIFFERENCES_KEPT);
     }
 
-    /** The ranges of the volumes that the pool still has. */
+    /** The ranges of the volumes that the pool still has; all, if they stand for unlisted ones. */
     public List<Range> ranges() {
-        return ranges.isEmpty()
+        return ranges.isEmpty() || isPartial
                 ? ranges
                 : ranges.stream().filter(range -> group.resident(range.volume()) != null).toList();
     }
@@ -87,9 +87,9 @@ public final class Differences {
 
         /** Replaces the former ranges, once the pass has compared every block on every replica. */
         public void replaceFormer() {
-            if (!ranges.isEmpty()) {
+            isPartial &= only.isPresent() || after.isPresent();
+            if (!ranges.isEmpty() && !isPartial) {
                 List<Range> kept = ranges.stream().filter(range -> !wasCompared(range)).toList();
-                isPartial &= only.isPresent() || after.isPresent();
                 ranges = found;
                 kept.forEach(range -> ranges = with(ranges, range));
                 group.markActive();

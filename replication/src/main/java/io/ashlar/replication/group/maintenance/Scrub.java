@@ -9,6 +9,8 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.data.Crc32c;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.jobs.UpgradeScrub;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgRules.Rule;
@@ -224,7 +226,7 @@ public final class Scrub extends Job<Scrub.Comparison> {
             done.run();
             // Equal copies may all be from the wrong one, so only an operator's scrub ends a
             // report.
-            if (order.deep() && order.isForJob() && !hasLackedTarget) {
+            if (order.deep() && isByOperator() && !hasLackedTarget) {
                 differing.replaceFormer();
             }
             record.ended(order, nanos());
@@ -242,6 +244,11 @@ public final class Scrub extends Job<Scrub.Comparison> {
             }
             queries.cancel();
             release();
+        }
+
+        private boolean isByOperator() {
+            JobRecord job = group.view().jobs().all().get(order.job());
+            return job != null && !UpgradeScrub.is(job);
         }
 
         private void interrupt(String problem) {
