@@ -36,6 +36,10 @@ final class KernelInitiatorIT {
     private static final long GROWN_BYTES = 544L << 20;
     private static final Duration FOLLOWS = Duration.ofSeconds(60);
     private static final Duration PAUSE = Duration.ofSeconds(20);
+
+    /** Long enough for the node to restart its Raft engine, without its address. */
+    private static final Duration CUT = Duration.ofSeconds(45);
+
     private static final String SECRET = "guest-proves-itself";
     private static final String TARGET_SECRET = "target-proves-itself";
 
@@ -182,9 +186,11 @@ final class KernelInitiatorIT {
         awaitRounds(1);
 
         fabric.cut(leader);
+        long cut = System.nanoTime();
         say("nothing reaches node " + leader + ", the owner, which leads the control plane too");
         int owner = awaitOtherOwner(leader);
         awaitRounds(2);
+        sleepUntil(cut, CUT);
         fabric.mend(leader);
         say("mended");
         awaitAllPaths();
@@ -195,14 +201,18 @@ final class KernelInitiatorIT {
         say("paused node " + owner + ", the owner");
         awaitOtherOwner(owner);
         awaitRounds(1);
-        Duration left = PAUSE.minusNanos(System.nanoTime() - paused);
-        Thread.sleep(left.isNegative() ? Duration.ZERO : left);
+        sleepUntil(paused, PAUSE);
         cluster.resumeNode(owner);
         say("it goes on");
         awaitAllPaths();
         awaitRounds(1);
 
         finish(FileSystem.XFS);
+    }
+
+    private static void sleepUntil(long beganNanos, Duration length) throws InterruptedException {
+        Duration left = length.minusNanos(System.nanoTime() - beganNanos);
+        Thread.sleep(left.isNegative() ? Duration.ZERO : left);
     }
 
     private static void grow() throws Exception {

@@ -46,6 +46,8 @@ public final class ListenerOptions {
                                 new IntegerUnixChannelOption("TCP_MAXSEG", IPPROTO_TCP, TCP_MAXSEG),
                                 SEGMENT_BYTES_MAX)
                         .withOption(EpollChannelOption.TCP_DEFER_ACCEPT, DEFER_ACCEPT_SECONDS)
+                        // The engine may restart while the node's address is missing from its link.
+                        .withOption(EpollChannelOption.IP_FREEBIND, true)
                 : server;
     }
 }
