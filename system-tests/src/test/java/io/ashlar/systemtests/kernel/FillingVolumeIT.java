@@ -24,11 +24,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Volumes that are used while they are filled. */
 @Tag("backup")
 @Tag("needs.root")
 @ExtendWith(WithCluster.class)
+@Isolated // beside another emulated guest, the boot from a backup exceeds its timeout
 final class FillingVolumeIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int NBD_PORT = Integer.getInteger("ashlar.portOffset", 0) + 8620;

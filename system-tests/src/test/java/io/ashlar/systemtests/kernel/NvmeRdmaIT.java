@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
+import org.junit.jupiter.api.parallel.Isolated;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -31,6 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 @Tag("rdma")
 @Tag("needs.root")
+@Isolated // a node runs in an emulated guest, and Linux waits only 10 s for its first answer
 final class NvmeRdmaIT {
     private static final String NQN = "nqn.2014-08.org.example:rdma";
     private static final String VOLUME = "rdma";

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Persistent reservations by {@code sg_persist}, through three nodes: of host A by the node that
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("kernel")
 @Tag("needs.root")
+@Isolated // the emulated guest must send three commands before a paused node is removed
 final class SgPersistIT {
     private static final String VOLUME = "persist";
     private static final String HOST_A = "iqn.2001-04.org.example:persist-a";
