@@ -21,6 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("kubernetes")
 @Tag("needs.root")
 @Tag("needs.micromamba")
+@Isolated // the driver runs in an emulated guest, and must answer the probes of the chart
 class KubeletIT {
     private static final int FIRST_MIB = 320;
     private static final int EXPANDED_MIB = 640;
