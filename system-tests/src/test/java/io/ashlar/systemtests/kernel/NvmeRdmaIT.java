@@ -159,9 +159,13 @@ final class NvmeRdmaIT {
                         run("cat $(grep -lx io /sys/class/nvme/*/cntrltype | sed s/cntrltype/transport/)")
                                 .lines())
                 .containsExactlyInAnyOrder("rdma", "tcp", "tcp", "tcp", "tcp");
-        assertThat(host.anaStates(namespace))
-                .containsEntry(lab.address(OWNER), "live optimized")
-                .containsEntry(node.address(), "live non-optimized");
+        // An owner gives up the volume if its link to the emulated node is late in coming up.
+        cluster.own(OWNER, VOLUME);
+        Waiting.until(
+                "the owner's path is optimized",
+                TIMEOUT,
+                () -> "live optimized".equals(host.anaStates(namespace).get(lab.address(OWNER))));
+        assertThat(host.anaStates(namespace)).containsEntry(node.address(), "live non-optimized");
         assertThat(node.queues()).isNotEmpty();
         disconnect();
         Waiting.until("no queues", TIMEOUT, () -> node.queues().isEmpty(), node::queues);
