@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.commons.io.file.PathUtils;
 
 /** The disk in an image, which a {@code qemu-nbd} process decodes as it is read. */
 final class QemuDisk extends SparseStream {
@@ -83,7 +82,10 @@ final class QemuDisk extends SparseStream {
                 throw e;
             }
         } finally {
-            PathUtils.deleteDirectory(directory);
+            // A server that is exiting deletes the first two itself.
+            for (Path each : List.of(socket, pid, log, directory)) {
+                Files.deleteIfExists(each);
+            }
         }
     }
 
