@@ -16,6 +16,7 @@ import io.ashlar.common.crypt.Nonces;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.time.BootTimeClock;
 import io.ashlar.common.time.Clock;
+import io.ashlar.common.version.FormatVersion;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.planning.Planner;
@@ -89,6 +90,7 @@ final class SeveralLoopsTest {
     @Tag("long")
     void hostsReadWhatTheyWroteWhateverBreaks() {
         metadata.apply(new ClusterCommand.InitializeCluster(Fixtures.CLUSTER));
+        metadata.activate(FormatVersion.NEWEST.number());
         List<Node> nodes = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
             nodes.add(new Node(id));
