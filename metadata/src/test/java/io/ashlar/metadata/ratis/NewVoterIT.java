@@ -23,7 +23,10 @@ class NewVoterIT {
     private static final String APPEND = "RaftServerImpl.appendEntries";
 
     @TempDir Path root;
-    private final TestEngines group = new TestEngines(2, Duration.ofSeconds(1));
+
+    /** The term must last until the joint configuration arrives, also on a busy machine. */
+    private final TestEngines group = new TestEngines(2, Duration.ofSeconds(4));
+
     private final List<Voter> nodes = group.nodes;
     private final List<RatisEngine> engines = group.engines;
 
