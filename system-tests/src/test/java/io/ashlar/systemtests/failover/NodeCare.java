@@ -107,6 +107,11 @@ final class NodeCare {
         JsonNode cancelled = cluster.ashlarJson(other, "job", "cancel", second);
         assertThat(cancelled.path("state").asString()).isEqualTo("CANCELLED");
         cluster.startNode(leader);
+        // Until it has caught up, it shows the groups as they were before it was killed.
+        Waiting.until(
+                "the former leader is up",
+                TIMEOUT,
+                () -> cluster.api(other).node(leader).path("up").asBoolean());
         Waiting.until("all is whole", TIMEOUT, () -> cluster.isWhole());
         Waiting.until(
                 "nothing is scrubbed",
