@@ -58,8 +58,20 @@ final class SlowLinksIT {
         // With one replica, the owner must fetch most reads from another node.
         cluster.ashlar(1, "pool", "create", "single", "--replicas", "1", "--groups", "8").orThrow();
         cluster.awaitHealthy();
-        try (BulkLoad replicated = new BulkLoad(cluster, "replicated", OWNER);
-                BulkLoad single = new BulkLoad(cluster, "single", OWNER, "--pool", "single")) {
+        // One at a time: the test's heap must hold a volume's contents and the reads in flight.
+        loadReplicated(fabric, cluster);
+        loadSingle(fabric, cluster);
+        assertThat(nodes).anyMatch(node -> node.peakQueuedBytes() > 0);
+        assertThat(nodes)
+                .allSatisfy(node -> {
+                    assertThat(node.peakQueuedBytes()).isLessThan(QUEUED_BYTES_MAX);
+                    assertThat(node.peakGrowthBytes()).isLessThan(GROWTH_BYTES_MAX);
+                });
+        cluster.awaitHealthy();
+    }
+
+    private void loadReplicated(Fabric fabric, DevCluster cluster) throws Exception {
+        try (BulkLoad replicated = new BulkLoad(cluster, "replicated", OWNER)) {
             for (int node = 1; node <= DevCluster.NODES; node++) {
                 nodes.add(new NodeWatch(cluster, node));
             }
@@ -73,12 +85,6 @@ final class SlowLinksIT {
                     });
             assertThat(replicated.refused()).as("refused reads").isZero();
             run(
-                    "reads from other primaries",
-                    fabric,
-                    single,
-                    () -> single.startIscsiReads(cluster.portal(OWNER), HOSTS));
-            assertThat(single.refused()).as("refused reads").isZero();
-            run(
                     "replicated writes",
                     fabric,
                     replicated,
@@ -88,13 +94,17 @@ final class SlowLinksIT {
                         }
                     });
         }
-        assertThat(nodes).anyMatch(node -> node.peakQueuedBytes() > 0);
-        assertThat(nodes)
-                .allSatisfy(node -> {
-                    assertThat(node.peakQueuedBytes()).isLessThan(QUEUED_BYTES_MAX);
-                    assertThat(node.peakGrowthBytes()).isLessThan(GROWTH_BYTES_MAX);
-                });
-        cluster.awaitHealthy();
+    }
+
+    private void loadSingle(Fabric fabric, DevCluster cluster) throws Exception {
+        try (BulkLoad single = new BulkLoad(cluster, "single", OWNER, "--pool", "single")) {
+            run(
+                    "reads from other primaries",
+                    fabric,
+                    single,
+                    () -> single.startIscsiReads(cluster.portal(OWNER), HOSTS));
+            assertThat(single.refused()).as("refused reads").isZero();
+        }
     }
 
     private void run(String name, Fabric fabric, BulkLoad load, Hosts hosts) throws Exception {
