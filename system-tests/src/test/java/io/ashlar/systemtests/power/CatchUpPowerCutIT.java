@@ -15,11 +15,13 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import tools.jackson.databind.JsonNode;
 
 /** The rack loses its power while a node catches up on more than the log holds. */
 @Tag("faults")
 @Tag("needs.root")
+@Isolated // its disks are served in user space, and stall without CPU time
 final class CatchUpPowerCutIT {
     private static final Path DIRECTORY =
             Path.of(System.getProperty("ashlar.target"), "catch-up", "cluster")
