@@ -129,8 +129,12 @@ final class CuttableDisk implements AutoCloseable {
     }
 
     /** The file system finds no disk any more, and says so in the kernel's log. */
-    private void release() throws InterruptedException {
+    private void release() throws IOException, InterruptedException {
         await("umount", mountPoint.toString()); // whoever was killed may still be on its way out
+        // Deleting the directory also removes the mount from the namespaces of other tests.
+        if (mountPoint.toFile().delete()) {
+            Files.createDirectory(mountPoint);
+        }
         await("losetup", "--detach", loop);
         await("umount", device.toString());
     }
