@@ -41,8 +41,9 @@ final class ConsoleNodesIT extends ConsoleFixture {
                 "PATCH",
                 "settings",
                 "{'copyBytesPerSecondMin': 1048576, 'copyBytesPerSecondMax': 1048576}");
-        createVolume("missed");
-        writeRandomData("missed", 48);
+        // The copies begin before the node counts as up, and must last longer than that.
+        cluster.change("POST", "volumes", "{'name': 'missed', 'size': '48MiB'}");
+        writeRandomData("missed", 192);
         show("overview", "NODE_DOWN");
         browser.evaluate(RECORD_CATCH_UP);
         cluster.nodes.startNode(3);
