@@ -21,6 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * libiscsi's conformance suites against the real cluster: Debian 13's, which has all tests of the
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(WithCluster.class)
 @Tag("interfaces")
 @Tag("needs.libiscsi-bin")
+@Isolated // a forwarded suite must end within the dwell time of 30 s
 final class IscsiTestCuIT {
     private static final String VOLUME = "conformance";
     private static final Duration SUITE_TIMEOUT = Duration.ofMinutes(3);
