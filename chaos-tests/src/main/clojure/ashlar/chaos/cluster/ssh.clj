@@ -10,7 +10,9 @@
   (:import (java.io IOException)
            (java.net InetSocketAddress)))
 
-(def ^:private script-seconds 100)
+(def ^:private script-seconds
+  "Longer than ashlar.service may take to start. SSH notices a lost connection by itself."
+  (* 31 60))
 
 (defn- execute!
   "The output of a script that must succeed."

@@ -1,5 +1,5 @@
 (ns ashlar.chaos.cluster.ssh-test
-  "What needs no server. DeployIT runs the rest against real ones."
+  "What needs no server. DeployedChaosIT runs the rest against real ones."
   (:require [ashlar.chaos.cluster.ssh :as ssh]
             [ashlar.chaos.cluster.ssh.faults :as faults]
             [ashlar.chaos.cluster.ssh.inventory :as inventory]

@@ -254,13 +254,6 @@ final class DeployIT {
         assertThat(ashlar("node show 3").path("incarnation").asString()).isNotEqualTo(before);
     }
 
-    @Test
-    @Order(4)
-    void theChaosHarnessTestsTheClusterAndLeavesItAsItWas() throws Exception {
-        new DeployedChaos(SERVERS, NODES).verify();
-        assertImageIsReadThrough(NODES.getFirst());
-    }
-
     /** The playbooks' own health checks come first, so this runs the role's last check alone. */
     @Test
     @Order(4)

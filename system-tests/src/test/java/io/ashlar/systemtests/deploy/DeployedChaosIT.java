@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.deploy.Servers.Server;
+import io.ashlar.systemtests.iscsi.SessionOptions;
+import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.packages.Packages;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,11 +14,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** {@code bin/chaos --inventory} against the servers of the last playbook run. */
-final class DeployedChaos {
+/** {@code bin/chaos --inventory} against a secure cluster that the playbook has installed. */
+@Tag("remote")
+@Tag("needs.root")
+final class DeployedChaosIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     /** Prints the timers of faults, and every effect of one. */
@@ -29,22 +37,49 @@ final class DeployedChaos {
             true
             """;
 
-    private final Servers servers;
-    private final List<Server> nodes;
+    private final Servers servers = new Servers();
+    private List<Server> nodes;
 
-    DeployedChaos(Servers servers, List<Server> nodes) {
-        this.servers = servers;
-        this.nodes = nodes;
+    @AfterEach
+    void powerOff() throws Exception {
+        servers.close();
     }
 
-    void verify() throws Exception {
+    @Test
+    void theHarnessTestsTheClusterAndLeavesItAsItWas() throws Exception {
+        InstalledCluster cluster = InstalledCluster.shared(servers);
+        nodes = List.of(cluster.node(1), cluster.node(2), cluster.node(3));
+        cluster.ansible().play("install.yml", "--list-hosts").orThrow(); // writes the inventory
+        int lun = ashlar("volume show load").path("anyHostLun").asInt();
+        byte[] data = new byte[256 << 10];
+        new Random(1).nextBytes(data);
+        try (MultipathClient host = cluster.connect(SessionOptions.INITIATOR_NAME, lun)) {
+            host.write(0, data);
+        }
+
         List<String> objects = volumesAndHosts();
         aDryRunOnlyPrints();
         aRunPassesAndLeavesNoFault();
         anInterruptUndoes("pause", "stopped");
+        slowDownStarts();
         anInterruptUndoes("restart", "inactive");
         assertThat(volumesAndHosts()).isEqualTo(objects);
+        cluster.awaitHealthy();
         aTimerUndoesTheFaultOfAKilledHarness();
+
+        try (MultipathClient host = cluster.connect(SessionOptions.INITIATOR_NAME, lun)) {
+            assertThat(host.read(0, data.length / host.blockBytes())).isEqualTo(data);
+        }
+    }
+
+    /** A node with many disks takes minutes to start. */
+    private void slowDownStarts() throws Exception {
+        onAll(
+                """
+                mkdir -p /run/systemd/system/ashlar.service.d
+                printf '[Service]\\nExecStartPre=/bin/sleep 100\\n' > /run/systemd/system/ashlar.service.d/slow.conf
+                systemctl daemon-reload
+                """);
     }
 
     private void aDryRunOnlyPrints() throws Exception {
