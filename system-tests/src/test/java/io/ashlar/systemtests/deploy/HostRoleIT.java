@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * The host role on a virtual machine with stock Debian 12: its own kernel, systemd, udev and
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("deploy")
 @Tag("needs.root")
+@Isolated // the role runs in an emulated guest, and must end within the limit of a playbook
 final class HostRoleIT {
     private static final String ATTACH = "ashlar_host_attach=yes";
 
