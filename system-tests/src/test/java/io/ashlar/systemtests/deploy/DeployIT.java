@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -35,6 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 @Tag("deploy")
 @Tag("needs.root")
+@Isolated // the rolling restart must end within the limit of a playbook
 final class DeployIT {
     private static final String MOUNT = "/srv/ashlar/disk1";
     private static final String INITIATOR = "iqn.2026-11.org.example:app";
