@@ -14,12 +14,10 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** A restarted node with a server's heap warms up, but never at the cost of availability. */
 @ExtendWith(WithCluster.class)
 @Tag("failover")
-@Isolated // a node that misses heartbeats for lack of CPU time ends its warm-up
 final class WarmUpIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final byte[] FIRST = block(1);
