@@ -67,6 +67,9 @@ public final class FaultDetectors implements FaultView {
     private final ReactionRule rule;
     private volatile boolean isStopped;
 
+    /** When failure detection was last suspended, or this process started. */
+    private volatile long suspendedNanos;
+
     /**
      * Registers with the transport, which must not have started yet.
      *
@@ -114,6 +117,7 @@ public final class FaultDetectors implements FaultView {
         this.isolatedLeader = new IsolatedLeader(self.node());
         this.worseLeader = new IsolatedLeader(self.node());
         this.rule = new ReactionRule(rules, this::hasFailed, this::works);
+        this.suspendedNanos = clock.nanos();
     }
 
     /**
@@ -155,6 +159,9 @@ public final class FaultDetectors implements FaultView {
         List<NodeRecord> peers =
                 state.servers().stream().filter(node -> !node.id().equals(self.node())).toList();
         boolean isSuspended = suspendsFailureDetection();
+        if (isSuspended) {
+            suspendedNanos = clock.nanos();
+        }
         nodes.update(
                 peers, isSuspended ? _ -> NodeWatch.Sighting.NONE : this::observe, clock.nanos());
         if (rules.has(Rule.FAULTS_ADD_UP)) {
@@ -399,6 +406,20 @@ public final class FaultDetectors implements FaultView {
         return slowness.hangs().isHung(node, device)
                 || (group != null && isChronic(state, group, node, device))
                 || (isAvoided && group != null && !rule.needs(state, group, node));
+    }
+
+    /**
+     * Whether a group needs this node so much that its warm-up must end. Silent members count only
+     * once this process has heard a majority for a second. Before that, the silence may come from
+     * its own start or pause.
+     */
+    public boolean endsWarmUp(ControlState state, PgConfig group) {
+        boolean trustsSilence =
+                !suspendsFailureDetection()
+                        && clock.nanos() - suspendedNanos >= FailoverTimers.STANDARD.silenceNanos();
+        return trustsSilence
+                ? rule.needs(state, group, self.node())
+                : rule.needsEvenIfAllWork(state, group, self.node());
     }
 
     // ---- the Raft leadership

@@ -56,11 +56,16 @@ public final class ReactionRule {
     }
 
     /** Whether a group needs a node that is not a member, whatever the verdicts on that are. */
-    public boolean needs(ControlState state, PgConfig group, NodeId node) {
+    boolean needs(ControlState state, PgConfig group, NodeId node) {
         Pool pool = state.pools().get(group.id().pool());
         return pool == null
                 || lacksReplicas(group, pool.inSyncMin())
                 || Topology.isLastInSite(state, group, node, List.of());
+    }
+
+    /** Whether it needs the node even if all of its members work. */
+    boolean needsEvenIfAllWork(ControlState state, PgConfig group, NodeId node) {
+        return new ReactionRule(rules, hasFailed, _ -> true).needs(state, group, node);
     }
 
     boolean lacksReplicas(PgConfig group, int inSyncMin) {

@@ -70,14 +70,7 @@ final class Joining {
                                 learning.resumes())
                 || environment
                         .joinDelay()
-                        .delays(
-                                environment
-                                        .faults()
-                                        .rule()
-                                        .needs(
-                                                context.view(),
-                                                current,
-                                                environment.self().node()))) {
+                        .delays(environment.faults().endsWarmUp(context.view(), current))) {
             return;
         }
         environment.transport().send(Lane.DATA, current.primary(), learning.joinRequest(current));
