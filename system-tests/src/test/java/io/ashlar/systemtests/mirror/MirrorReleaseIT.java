@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * A mirror to and from the previous release, while the other cluster is upgraded and after it is
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("upgrade")
 @Tag("needs.qemu-utils")
 @Tag("needs.qemu-block-extra")
+@Isolated // the six nodes of the release must start within its own limit of 120 s
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class MirrorReleaseIT {
 
