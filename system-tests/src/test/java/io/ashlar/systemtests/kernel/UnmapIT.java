@@ -190,7 +190,7 @@ final class UnmapIT {
             NodeApi api = cluster.api(leader);
             String volume = (isOwner ? "owner" : "ingress") + loss.ordinal();
             try (Attachment attachment = new Attachment(loss, volume, api, stale)) {
-                cluster.own(isOwner ? stale : leader, volume);
+                awaitOwner(isOwner ? stale : leader, volume);
                 Waiting.until(
                         "access to " + volume, TIMEOUT, () -> attachment.access(OLD).size() == 4);
                 try (AutoCloseable _ = fabric.block(stale, RAFT_PORT)) {
@@ -199,6 +199,17 @@ final class UnmapIT {
                 }
             }
         }
+    }
+
+    /** The repeated outages make a node count as flapping, which refuses moves to it for a time. */
+    private static void awaitOwner(int node, String volume) throws Exception {
+        Waiting.until(
+                "node " + node + " owns " + volume,
+                Duration.ofMinutes(3),
+                () -> {
+                    cluster.own(node, volume);
+                    return true;
+                });
     }
 
     private static void checkFenced(Attachment former, int node) throws Exception {
