@@ -17,26 +17,31 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** What a listed server may do at another server's check, and for how long. */
 class ResponderTest {
-    private static final Endpoint CHECK =
-            new Endpoint(NodePort.CHECK, new HostPort(Loopback.NETWORK + 21, 17_463));
+    /** A port per test: a closed listener keeps its port until its thread has left accept. */
+    private static final AtomicInteger PORTS = new AtomicInteger(17_463);
+
     private static final InetAddress LISTED = InetAddress.ofLiteral(Loopback.NETWORK + 22);
     private static final InetAddress FURTHER = InetAddress.ofLiteral(Loopback.NETWORK + 23);
 
+    private final Endpoint check =
+            new Endpoint(
+                    NodePort.CHECK, new HostPort(Loopback.NETWORK + 21, PORTS.getAndIncrement()));
     private final Semaphore link = new Semaphore(1);
 
     private Responder start(Duration reservationMax) throws IOException {
         var responder = new Responder(link, List.of(LISTED), reservationMax);
-        responder.listen(CHECK);
+        responder.listen(check);
         responder.start(new Greeting(false, 0, List.of()));
         return responder;
     }
 
-    private static CheckConnection connect(InetAddress from) throws IOException {
-        return new CheckConnection(CheckConnection.connect(CHECK.address(), from));
+    private CheckConnection connect(InetAddress from) throws IOException {
+        return new CheckConnection(CheckConnection.connect(check.address(), from));
     }
 
     @Test
@@ -72,7 +77,7 @@ class ResponderTest {
     @Test
     void aGreetingWithMorePortsThanANodeHasIsRefused() throws IOException {
         var bytes = new ByteArrayOutputStream();
-        new Greeting(false, 0, Collections.nCopies(200, new Greeting.Listener(CHECK, 0, true)))
+        new Greeting(false, 0, Collections.nCopies(200, new Greeting.Listener(check, 0, true)))
                 .writeTo(new DataOutputStream(bytes));
         var in = new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()));
         assertThatIOException().isThrownBy(() -> Greeting.read(in));
