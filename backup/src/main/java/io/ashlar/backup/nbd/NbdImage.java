@@ -8,10 +8,14 @@ import java.nio.BufferUnderflowException;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A read-only NBD export, with a connection for each concurrent call. */
 public final class NbdImage implements Image {
     private static final int STATUS_BYTES = 1 << 30;
+
+    /** A raw file or a LUN can change under an open connection. A check reads about 3 MiB. */
+    private static final long CHECK_INTERVAL_BYTES = 128 << 20;
 
     private interface Call<T> {
         T on(NbdConnection connection) throws IOException;
@@ -20,6 +24,7 @@ public final class NbdImage implements Image {
     private final NbdSource source;
     private final long bytes;
     private final Deque<NbdConnection> idle = new ConcurrentLinkedDeque<>();
+    private final AtomicLong bytesSinceCheck = new AtomicLong();
     private volatile boolean isClosed;
 
     public NbdImage(NbdSource source) {
@@ -36,9 +41,18 @@ public final class NbdImage implements Image {
     public byte[] read(long offset, int length) {
         long start = offset / ALIGNMENT * ALIGNMENT;
         long end = Math.min(bytes, Math.ceilDiv(offset + length, ALIGNMENT) * ALIGNMENT);
-        byte[] data = call(connection -> connection.read(start, (int) (end - start)));
+        byte[] data = call(connection -> read(connection, start, (int) (end - start)));
         int skipped = (int) (offset - start);
         return data.length == length ? data : Arrays.copyOfRange(data, skipped, skipped + length);
+    }
+
+    private byte[] read(NbdConnection connection, long offset, int length) throws IOException {
+        byte[] data = connection.read(offset, length);
+        if (bytesSinceCheck.addAndGet(length) >= CHECK_INTERVAL_BYTES) {
+            source.check(connection);
+            bytesSinceCheck.set(0);
+        }
+        return data;
     }
 
     @Override

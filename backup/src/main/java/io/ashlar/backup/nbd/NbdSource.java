@@ -75,18 +75,23 @@ public record NbdSource(String url, long bytes) {
     NbdConnection connect() throws IOException {
         NbdConnection connection = NbdConnection.open(address());
         try {
-            if (!connection.isReadOnly()) {
-                throw new IOException("the export is writable");
-            }
-            if (connection.bytes() != bytes
-                    || (url.contains(FRAGMENT) && !url.endsWith(FRAGMENT + digest(connection)))) {
-                throw new IOException(
-                        "it has another image than at the start of the import, or the image has changed");
-            }
+            check(connection);
             return connection;
         } catch (IOException | RuntimeException e) {
             connection.close();
             throw e;
+        }
+    }
+
+    /** Throws unless the connection reads this image, with unchanged samples. */
+    void check(NbdConnection connection) throws IOException {
+        if (!connection.isReadOnly()) {
+            throw new IOException("the export is writable");
+        }
+        if (connection.bytes() != bytes
+                || (url.contains(FRAGMENT) && !url.endsWith(FRAGMENT + digest(connection)))) {
+            throw new IOException(
+                    "it has another image than at the start of the import, or the image has changed");
         }
     }
 
