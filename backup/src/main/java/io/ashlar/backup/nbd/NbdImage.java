@@ -17,6 +17,11 @@ public final class NbdImage implements Image {
     /** A raw file or a LUN can change under an open connection. A check reads about 3 MiB. */
     private static final long CHECK_INTERVAL_BYTES = 128 << 20;
 
+    /**
+     * Each placement group asks about the same holes, so their full size would count many times.
+     */
+    private static final long HOLE_BYTES_COUNTED_MAX = 1 << 20;
+
     private interface Call<T> {
         T on(NbdConnection connection) throws IOException;
     }
@@ -48,22 +53,30 @@ public final class NbdImage implements Image {
 
     private byte[] read(NbdConnection connection, long offset, int length) throws IOException {
         byte[] data = connection.read(offset, length);
-        if (bytesSinceCheck.addAndGet(length) >= CHECK_INTERVAL_BYTES) {
+        checkIfDue(connection, length);
+        return data;
+    }
+
+    private long zerosAt(NbdConnection connection, long offset) throws IOException {
+        long zeros =
+                connection
+                        .extentAt(offset, (int) Math.min(STATUS_BYTES, bytes - offset))
+                        .zeroBytes();
+        checkIfDue(connection, Math.min(zeros, HOLE_BYTES_COUNTED_MAX));
+        return zeros;
+    }
+
+    private void checkIfDue(NbdConnection connection, long bytesRead) throws IOException {
+        if (bytesSinceCheck.addAndGet(bytesRead) >= CHECK_INTERVAL_BYTES) {
             source.check(connection);
             bytesSinceCheck.set(0);
         }
-        return data;
     }
 
     @Override
     public long skipZeros(long offset) {
         long start = offset / ALIGNMENT * ALIGNMENT;
-        long zeros =
-                call(connection ->
-                        connection
-                                .extentAt(start, (int) Math.min(STATUS_BYTES, bytes - start))
-                                .zeroBytes());
-        return Math.max(offset, start + zeros);
+        return Math.max(offset, start + call(connection -> zerosAt(connection, start)));
     }
 
     private <T> T call(Call<T> call) {

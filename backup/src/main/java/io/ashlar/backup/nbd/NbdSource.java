@@ -25,6 +25,12 @@ public record NbdSource(String url, long bytes) {
     private static final int EVEN_SAMPLES = 32;
     private static final int DIGEST_BYTES = 16;
 
+    private static final class MismatchException extends IOException {
+        MismatchException() {
+            super("it has another image than at the start of the import, or the image has changed");
+        }
+    }
+
     /** Checks that an export is read-only, accepts several clients and can be recognized. */
     public static NbdSource probe(String url) {
         NbdAddress address = NbdAddress.parse(url);
@@ -90,8 +96,7 @@ public record NbdSource(String url, long bytes) {
         }
         if (connection.bytes() != bytes
                 || (url.contains(FRAGMENT) && !url.endsWith(FRAGMENT + digest(connection)))) {
-            throw new IOException(
-                    "it has another image than at the start of the import, or the image has changed");
+            throw new MismatchException();
         }
     }
 
@@ -131,8 +136,11 @@ public record NbdSource(String url, long bytes) {
                 e instanceof IOException io && io.getMessage() != null
                         ? io.getMessage()
                         : e.getClass().getSimpleName();
-        return StorageException.unavailable(
-                "cannot read " + address + ": " + reason,
-                "serve the import's image there, unchanged, with " + NbdAddress.SERVER_COMMAND);
+        String remedy =
+                e instanceof MismatchException
+                        ? "if it is another image, serve the import's own, but if that one was written to, the volume may have mixed data: save what hosts have written to it, delete it, and import it again"
+                        : "serve the import's image there, unchanged, with "
+                                + NbdAddress.SERVER_COMMAND;
+        return StorageException.unavailable("cannot read " + address + ": " + reason, remedy);
     }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("needs.qemu-utils")
 class NbdImageTest {
     private static final int MIB = 1 << 20;
+    private static final long DISK_BYTES = 1024L * MIB;
     private static final long SUPERBLOCK = MIB + 1024;
 
     @TempDir private Path files;
@@ -30,7 +31,7 @@ class NbdImageTest {
     void serve() throws IOException, InterruptedException {
         Path path = files.resolve("web.raw");
         disk = new RandomAccessFile(path.toFile(), "rw");
-        disk.setLength(1024L * MIB);
+        disk.setLength(DISK_BYTES);
         int port;
         try (var free = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
             port = free.getLocalPort();
@@ -85,6 +86,25 @@ class NbdImageTest {
 
             setSuperblock(0);
             read(image, 1);
+        }
+    }
+
+    @Test
+    void anErasedImageIsDetectedWhileHolesAreSkipped() throws IOException {
+        setSuperblock(1);
+        try (var image = new NbdImage(NbdSource.probe(source.url()))) {
+            read(image, 1);
+
+            disk.setLength(0);
+            disk.setLength(DISK_BYTES);
+            assertThatThrownBy(
+                            () -> {
+                                for (int i = 0; i < 128; i++) {
+                                    assertThat(image.skipZeros(0)).isPositive();
+                                }
+                            })
+                    .hasMessageContaining("has changed")
+                    .hasMessageContaining("import it again");
         }
     }
 }
