@@ -32,6 +32,12 @@ import org.jspecify.annotations.Nullable;
  * in and out through buffers. Not thread-safe.
  */
 public final class TlsSession {
+    /**
+     * A TLS connection begins with this byte, and an ICReq with 0. It is a compile-time constant,
+     * so that a plain connection does not initialize Bouncy Castle on its event loop.
+     */
+    public static final byte FIRST_BYTE = ContentType.handshake;
+
     /** With the JDK's ciphers, which use the CPU's AES instructions. */
     private static final TlsCrypto CRYPTO =
             new JcaTlsCryptoProvider().create(CryptoServicesRegistrar.getSecureRandom());
@@ -61,11 +67,6 @@ public final class TlsSession {
     public TlsSession(Function<String, List<TlsPsk>> candidates) throws IOException {
         this.candidates = candidates;
         this.protocol = newProtocol();
-    }
-
-    /** Whether a connection that begins with this byte uses TLS; an ICReq begins with 0. */
-    public static boolean startsWith(byte first) {
-        return first == ContentType.handshake;
     }
 
     private TlsServerProtocol newProtocol() throws IOException {

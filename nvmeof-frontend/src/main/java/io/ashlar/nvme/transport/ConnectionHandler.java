@@ -64,7 +64,7 @@ final class ConnectionHandler extends SocketHandler<ControllerPdu> implements Ef
         try {
             if (!hasRead && in.isReadable()) {
                 hasRead = true;
-                if (TlsSession.startsWith(in.getByte(in.readerIndex()))) {
+                if (in.getByte(in.readerIndex()) == TlsSession.FIRST_BYTE) {
                     tls = new TlsSession(target::tlsCandidates);
                 }
             }
