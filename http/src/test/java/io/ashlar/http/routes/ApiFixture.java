@@ -115,6 +115,8 @@ public class ApiFixture {
     /** The devices of node 1 that were replaced, with whether each may have been a last copy. */
     public final Map<DeviceId, Boolean> replaced = new HashMap<>();
 
+    public Runnable replacementCheck = () -> {};
+
     /** What node 1 has recorded. */
     public Function<HistoryQuery, Schemas.LocalHistory> history =
             _ -> new Schemas.LocalHistory(List.of(), null);
@@ -338,6 +340,11 @@ public class ApiFixture {
         @Override
         public int replicasOutOfSync(DeviceId device, ControlState state) {
             return 0;
+        }
+
+        @Override
+        public void checkReplace(DeviceId failed, boolean mayBeLastCopy) {
+            replacementCheck.run();
         }
 
         @Override

@@ -625,15 +625,18 @@ REPLICAS_INCONSISTENT:
     the old volume, or overwrite them and delete the snapshots that have them. Afterwards [replace the
     disk](disks.md#take-out-a-disk-that-works) that differed, unless a catch-up was the cause.
     [Restart the node](operations.md#stop-or-restart-a-node) that the condition names, to clear its count.
-  confirm: Then run `ashlar scrub start --deep` with all nodes up; a scheduled scrub does not clear the list.
+  confirm: >-
+    When `ashlar job list` shows no running scrub, run `ashlar scrub start --deep` with all nodes up. Only such a scrub
+    clears the list.
 
 RESTORE_STALLED:
   cause: A node cannot read the backup or image from which a volume is [filled](backups.md#while-a-volume-fills).
   effect: Reads of blocks that are not copied yet wait, and then fail.
   remedy: >-
     Make the repository reachable again; `ashlar backup repository check REPOSITORY` tests each node's access. For a live
-    import, serve the same image under the same name. If the message names a damaged range, its data is lost: overwrite
-    or discard it from a host.
+    import, serve the same image under the same name. If that image was written to, the volume may have mixed data: save
+    what hosts have written to it, delete it, and import it again. If the message names a damaged range, its data is
+    lost: overwrite or discard it from a host.
   confirm: >-
     `ashlar backup status` shows the copy advancing.
 
