@@ -92,6 +92,9 @@ final class ExtractCommand implements Runnable {
                     "Write zeros in place of damaged data, list those ranges, and exit with code 1 if there are any.")
     private boolean skipsDamage;
 
+    @Option(names = "--clear", description = "Write an encrypted volume to the file unencrypted.")
+    private boolean clear;
+
     @Override
     public void run() {
         if (name != null && file == null) {
@@ -148,6 +151,11 @@ final class ExtractCommand implements Runnable {
         }
         Series series = repository.series(backup.series());
         BackupImage image = BackupImage.of(series, backup.run(), backup.volume(volume));
+        if (image.settings().isEncrypted() && !clear) {
+            throw CliException.failed(
+                    "volume %s is encrypted, but a raw file is not; restore it into a cluster, or give --clear to extract it unencrypted"
+                            .formatted(PrintableText.escape(image.settings().name())));
+        }
         try {
             series.pins().add(backup.run(), System.currentTimeMillis());
         } catch (StorageException _) {

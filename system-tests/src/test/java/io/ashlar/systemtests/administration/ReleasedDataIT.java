@@ -454,6 +454,7 @@ final class ReleasedDataIT {
                             repository,
                             "nightly",
                             image.toString(),
+                            "--clear",
                             "--volume",
                             name,
                             "--key-file",

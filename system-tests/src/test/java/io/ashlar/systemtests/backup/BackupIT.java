@@ -162,6 +162,13 @@ final class BackupIT {
                 MirroredVolume.TIMEOUT,
                 () -> cluster.api(1).get("/v1/snapshots?volume=big").size() == 2);
 
+        String extract =
+                "ashlar backup extract nas nas big.extracted --volume big --key-file nas.key";
+        assertThat(shell.tryTo(extract).errors()).contains("is encrypted", "--clear");
+        assertThat(files).isDirectoryNotContaining("glob:**/big.extracted*");
+        shell.run(extract + " --clear");
+        MirroredVolume.assertEqual(files.resolve("big.extracted").toString(), big.file());
+
         DevCluster other =
                 new DevCluster(
                         HOME,

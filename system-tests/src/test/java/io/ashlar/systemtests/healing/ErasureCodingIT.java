@@ -138,7 +138,7 @@ final class ErasureCodingIT {
             Path image = files.resolve(volume + ".img");
             Program.run(
                             TIMEOUT,
-                            "%s/bin/ashlar backup extract %s nightly %s --volume %s%s"
+                            "%s/bin/ashlar backup extract %s nightly %s --clear --volume %s%s"
                                     .formatted(HOME, repository, image, volume, key)
                                     .split(" "))
                     .orThrow();
