@@ -3,6 +3,7 @@ package io.ashlar.systemtests.iscsi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
+import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.cluster.WithCluster;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Random;
@@ -101,9 +103,11 @@ final class RawSessionsIT {
             host.transfer(r2t, data);
 
             assertThat(host.status(cmdSn)).isEqualTo(ScsiResult.BUSY);
-            assertThat(rejections(cluster))
-                    .as("log lines about the corruption")
-                    .isGreaterThan(rejected);
+            // A background thread writes the log.
+            Waiting.until(
+                    "a node logs the corruption",
+                    Duration.ofSeconds(30),
+                    () -> rejections(cluster) > rejected);
             assertThat(read(cluster, lun, old.length)).isEqualTo(old);
             host.execute(write(lun, data), cmdSn + 1);
         }
