@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -35,6 +36,7 @@ import tools.jackson.databind.JsonNode;
 @Tag("kubernetes")
 @Tag("needs.root")
 @Tag("needs.micromamba")
+@Isolated // the plugin runs in an emulated guest, and waits only a minute for Kubernetes
 final class CsiAuthenticationIT {
     private static final String HOST = ".2026-11.io.ashlar:csi:k8s:";
 

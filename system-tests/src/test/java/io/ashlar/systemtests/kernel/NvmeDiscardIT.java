@@ -11,11 +11,13 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Linux discards a large, almost empty namespace. */
 @ExtendWith(WithLab.class)
 @Tag("kernel")
 @Tag("needs.root")
+@Isolated // the emulated guest must send 32,768 commands within three minutes
 final class NvmeDiscardIT {
     private static final String NQN = "nqn.2014-08.org.example:uuid:7c1d9b02-3a5e-4f61-8b27";
     private static final String VOLUME = "nvme-discard";

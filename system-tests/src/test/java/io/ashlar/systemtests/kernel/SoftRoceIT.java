@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * UCX's verbs path: the transports' contract test runs in a guest, on the kernel's software RoCE
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("kernel")
 @Tag("needs.root")
+@Isolated // the contract test runs in an emulated guest, and must end within six minutes
 final class SoftRoceIT {
     private static final String PACKAGE = "io.ashlar.replication.transport.";
     private static final String ADDRESS = "198.51.100.1";
