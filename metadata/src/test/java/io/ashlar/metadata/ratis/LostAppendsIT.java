@@ -40,14 +40,21 @@ class LostAppendsIT {
         CodeInjectionForTesting.put(
                 APPEND,
                 (_, from, arguments) -> {
-                    if (Peers.id(leader).equals(from)
-                            && arguments[arguments.length - 1]
-                                    instanceof AppendEntriesRequestProto request
-                            && request.getEntriesCount() > 0) {
+                    if (Peers.id(leader).equals(from) && hasEntries(arguments)) {
                         action.run();
                     }
                     return true;
                 });
+    }
+
+    private static boolean hasEntries(Object[] arguments) {
+        return arguments[arguments.length - 1] instanceof AppendEntriesRequestProto request
+                && request.getEntriesCount() > 0;
+    }
+
+    private static boolean hasAppendsInFlight(RatisEngine leader) {
+        return leader.run().appenders().running().stream()
+                .anyMatch(each -> ((GrpcLogAppender) each).hasPendingDataRequests());
     }
 
     /** Both followers store the first entry of a term, and the leader reconnects meanwhile. */
@@ -70,18 +77,51 @@ class LostAppendsIT {
             await("both have the entry").atMost(LIMIT).until(() -> waiting.get() >= 2);
             var appenders = leader.run().appenders().running();
             appenders.forEach(each -> leader.run().reconnect(each.getFollowerId()));
-            await("the appends have failed")
-                    .atMost(LIMIT)
-                    .until(() ->
-                            appenders.stream()
-                                    .noneMatch(each ->
-                                            ((GrpcLogAppender) each).hasPendingDataRequests()));
+            await("the appends have failed").atMost(LIMIT).until(() -> !hasAppendsInFlight(leader));
         } finally {
             reconnected.complete(null);
         }
 
         await("a commit").atMost(LIMIT).until(() -> group.leader().isCaughtUpLeader());
         group.assertAllApplyAnEntry();
+    }
+
+    /** It refuses an entry that it has committed, so no reply acknowledges the resent entry. */
+    @Test
+    void aFollowerThatCommittedAnUnacknowledgedEntryCanBecomeLeader() {
+        group.startAll(root, 3);
+        RatisEngine leader = group.leader();
+        int next = (group.engines.indexOf(leader) + 1) % 3;
+        RatisEngine follower = group.engines.get(next);
+        NodeId node = group.nodes.get(next).node();
+        long index = leader.run().division().getRaftLog().getNextIndex();
+        var lost = new AtomicInteger();
+        CodeInjectionForTesting.put(
+                APPEND,
+                (to, _, arguments) -> {
+                    if (Peers.id(node).equals(to)
+                            && hasEntries(arguments)
+                            && follower.status().committedIndex() < index) {
+                        lost.incrementAndGet();
+                        leader.run().reconnect(Peers.id(node));
+                        await().atMost(LIMIT)
+                                .pollInterval(Duration.ofMillis(5))
+                                .until(() -> !hasAppendsInFlight(leader));
+                    }
+                    return true;
+                });
+
+        leader.propose(new byte[] {'y'}, LIMIT).join();
+        await().atMost(LIMIT).until(() -> follower.status().committedIndex() >= index);
+        assertThat(lost).hasPositiveValue();
+
+        await("the leader knows that the follower has the entry")
+                .atMost(LIMIT)
+                .until(() ->
+                        leader.run().appenders().running().stream()
+                                .allMatch(each -> each.getFollower().getMatchIndex() >= index));
+        leader.transferLeadership(node).join();
+        await().atMost(LIMIT).until(follower::isCaughtUpLeader);
     }
 
     /** Its view would stay behind while it is the primary of groups. */

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
@@ -73,14 +74,32 @@ final class PromptAppender extends GrpcLogAppender {
     }
 
     /**
-     * Wraps the leader's state, and also passes every reply to the pending leadership
-     * confirmations.
+     * Wraps the leader's state. Every reply also goes to the pending leadership confirmations, and
+     * may advance the match index.
      */
     private record ObservedState(LeaderState state, LeadershipCheck lead) implements LeaderState {
         @Override
         public void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto reply) {
             lead.onReply(appender, reply);
+            if (reply.getResult() != AppendResult.NOT_LEADER) {
+                matchCommitted(appender, reply.getFollowerCommit());
+            }
             state.onAppendEntriesReply(appender, reply);
+        }
+
+        /**
+         * Advances the match index to what both nodes have committed. Ratis advances it only when
+         * entries are acknowledged, and a follower refuses entries that it has committed. After a
+         * lost acknowledgement or a failed join, the next join or transfer of leadership would wait
+         * for a new command. This commits nothing, since it stops at the leader's commit index.
+         */
+        private void matchCommitted(LogAppender appender, long followerCommit) {
+            FollowerInfo follower = appender.getFollower();
+            long committed =
+                    Math.min(followerCommit, appender.getRaftLog().getLastCommittedIndex());
+            if (follower.updateMatchIndex(Math.min(committed, follower.getNextIndex() - 1))) {
+                state.onFollowerSuccessAppendEntries(follower);
+            }
         }
 
         @Override
@@ -107,18 +126,8 @@ final class PromptAppender extends GrpcLogAppender {
             return state.onFollowerTerm(follower, followerTerm);
         }
 
-        /**
-         * A join waits for the follower's match index, which only a reply to entries reports. If
-         * the follower has all entries from an earlier attempt, the join would block every
-         * configuration change until the next command. What it has committed matches.
-         */
         @Override
         public void onFollowerCommitIndex(FollowerInfo follower, long commitIndex) {
-            if (state.isFollowerBootstrapping(follower)
-                    && follower.updateMatchIndex(
-                            Math.min(commitIndex, follower.getNextIndex() - 1))) {
-                state.onFollowerSuccessAppendEntries(follower);
-            }
             state.onFollowerCommitIndex(follower, commitIndex);
         }
 
