@@ -22,10 +22,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Parallel clients of the API, such as a CSI driver, get no errors and do not disturb hosts. */
 @ExtendWith(WithCluster.class)
 @Tag("cluster")
+@Isolated // a snapshot is refused if Raft commands keep taking more than a second
 final class ParallelAdministrationIT {
     private static final int THREADS = 16;
     private static final int VOLUMES = 1_000;
