@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Hosts that need far more than the links between nodes carry wait, and no link is cut. */
 @Tag("faults")
 @Tag("needs.root")
 @Tag("needs.iproute2")
+@Isolated // beside a loaded cluster, its nodes take more than two minutes to start
 final class SlowLinksIT {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
     private static final Path DIRECTORY =
