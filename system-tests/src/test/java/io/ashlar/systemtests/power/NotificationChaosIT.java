@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -34,6 +35,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 @Tag("needs.root")
 @Tag("faults")
+@Isolated // beside a loaded cluster, its nodes take more than two minutes to restart
 final class NotificationChaosIT {
     private static final Path DIRECTORY =
             Path.of(System.getProperty("ashlar.target"), "notification-chaos", "cluster")
