@@ -11,6 +11,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.metadata.volumes.rules.SpanRules;
+import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.workload.CloneWorkload;
@@ -19,6 +20,8 @@ import io.ashlar.simulation.workload.SimulatedOwner;
 import io.ashlar.simulation.workload.SnapshotWorkload;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimWorld;
+import io.ashlar.volume.wire.Action;
+import io.ashlar.volume.wire.ToOwner;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -32,12 +35,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Convergence {
     private static final long SETTLING_NANOS = SimWorld.SECOND;
+
+    /** Longer than the interval at which a refused request to settle a compare mark is retried. */
+    private static final long SETTLE_QUIET_NANOS = 2 * SimWorld.SECOND;
+
     private static final long POLL_NANOS = 20 * SimWorld.MILLI;
 
     /** See docs/dev/protocol.md, "Hold-down". */
     private static final long HOLD_DOWN_NANOS_MAX = 2 * 60 * SimWorld.SECOND;
 
     private final SimulatedCluster cluster;
+    private long settledNanos;
 
     Convergence(SimulatedCluster cluster) {
         this.cluster = cluster;
@@ -210,6 +218,13 @@ public final class Convergence {
         return job == null || job.left().isEmpty();
     }
 
+    /** Settling a compare mark rewrites a block, so the final checks wait for the last retry. */
+    void onSent(PeerMessage message) {
+        if (message instanceof ToOwner.Part part && part.action() instanceof Action.Settle) {
+            settledNanos = cluster.world().nowNanos() + SETTLE_QUIET_NANOS;
+        }
+    }
+
     /** Reads every region, then checks contents and history. */
     public void verifyEverything(long budgetNanos) {
         if (!cluster.simHosts().isEmpty()) {
@@ -230,6 +245,7 @@ public final class Convergence {
                 });
         // Marks of comparisons are settled by entries that no host waits for.
         cluster.world().runUntil(() -> false, SETTLING_NANOS);
+        cluster.world().runUntil(() -> cluster.world().nowNanos() >= settledNanos, budgetNanos);
         // The cluster trims unreferenced blocks: wait until those entries have reached all members.
         require(this::isLevel, budgetNanos, "members do not get all entries");
         cluster.invariants().checkReplicasEqual();

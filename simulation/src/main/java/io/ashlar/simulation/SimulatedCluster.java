@@ -147,6 +147,7 @@ public final class SimulatedCluster
             upgrades.check(from, message);
             invariants.cost().onSent(from, to, message);
             fences.onSent(from, to, message);
+            convergence.onSent(message);
             smallDisks().ifPresent(disks -> disks.invariant().onSent(message));
         });
         upgrades.finalizeWhenPossible();
