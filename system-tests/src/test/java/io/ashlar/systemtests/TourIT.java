@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -29,6 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("needs.qemu-utils")
 @Tag("needs.qemu-block-extra")
 @Tag("needs.chromium-driver")
+@Isolated // beside a third cluster, its second one takes more than two minutes to start
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class TourIT {
     private static final int MIB = MirrorSite.MIB;
