@@ -13,6 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.HungLog;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
@@ -122,6 +124,47 @@ class LostAppendsIT {
                                 .allMatch(each -> each.getFollower().getMatchIndex() >= index));
         leader.transferLeadership(node).join();
         await().atMost(LIMIT).until(follower::isCaughtUpLeader);
+    }
+
+    /** The follower learns of both commits at once, while its write of the second entry hangs. */
+    @Test
+    void theMatchIndexDoesNotPassTheFollowersDurableLog() throws Exception {
+        group.startAll(root, 3);
+        RatisEngine leader = group.leader();
+        int next = (group.engines.indexOf(leader) + 1) % 3;
+        RaftPeerId follower = Peers.id(group.nodes.get(next).node());
+        RaftLog log = group.engines.get(next).run().division().getRaftLog();
+        long first = leader.run().division().getRaftLog().getNextIndex();
+        CodeInjectionForTesting.put(
+                APPEND,
+                (to, _, arguments) -> {
+                    if (follower.equals(to)
+                            && arguments[arguments.length - 1]
+                                    instanceof AppendEntriesRequestProto request
+                            && request.getLeaderCommit() == first
+                            && request.getPreviousLog().getIndex() == first) {
+                        throw new IllegalStateException("the request is lost");
+                    }
+                    return true;
+                });
+        leader.propose(new byte[] {'y'}, LIMIT).join();
+        await().atMost(LIMIT).until(() -> log.getFlushIndex() == first);
+
+        Runnable release = HungLog.hang(log);
+        try {
+            leader.propose(new byte[] {'z'}, LIMIT).join();
+            await().atMost(LIMIT).until(() -> log.getLastCommittedIndex() == first);
+            await().atMost(LIMIT)
+                    .during(Duration.ofSeconds(1))
+                    .untilAsserted(() ->
+                            assertThat(leader.run().appenders().running())
+                                    .filteredOn(each -> each.getFollowerId().equals(follower))
+                                    .extracting(each -> each.getFollower().getMatchIndex())
+                                    .containsExactly(first));
+        } finally {
+            release.run();
+        }
+        group.assertAllApplyAnEntry();
     }
 
     /** Its view would stay behind while it is the primary of groups. */

@@ -57,11 +57,31 @@ record AppendGuard(RaftServer server) {
 
     private AppendEntriesReplyProto check(
             AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
-        if (reply.getResult() != AppendResult.SUCCESS || request.getEntriesCount() == 0) {
+        if (reply.getResult() != AppendResult.SUCCESS) {
+            return reply;
+        }
+        RaftLog log = log(request);
+        return checkEntries(request, withDurableCommit(reply, log), log);
+    }
+
+    /**
+     * Ratis reports the requested commit index, even if the log is not durable up to it. The leader
+     * takes the reported index as matched ({@link PromptAppender}).
+     */
+    private static AppendEntriesReplyProto withDurableCommit(
+            AppendEntriesReplyProto reply, RaftLog log) {
+        long committed = log.getLastCommittedIndex();
+        return reply.getFollowerCommit() <= committed
+                ? reply
+                : reply.toBuilder().setFollowerCommit(committed).build();
+    }
+
+    private static AppendEntriesReplyProto checkEntries(
+            AppendEntriesRequestProto request, AppendEntriesReplyProto reply, RaftLog log) {
+        if (request.getEntriesCount() == 0) {
             return reply;
         }
         LogEntryProto last = request.getEntries(request.getEntriesCount() - 1);
-        RaftLog log = log(request);
         if (holds(log, TermIndex.valueOf(last.getTerm(), last.getIndex()))) {
             return reply;
         }

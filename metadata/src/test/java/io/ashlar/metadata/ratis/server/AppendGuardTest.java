@@ -27,6 +27,7 @@ class AppendGuardTest {
     private long lastTerm = 5;
     private long flushIndex = 82;
     private long snapshotIndex = -1;
+    private long commitIndex = 60;
     private String receiver = "node2";
     private AppendResult result = AppendResult.SUCCESS;
 
@@ -71,6 +72,15 @@ class AppendGuardTest {
     }
 
     @Test
+    void noReplyReportsMoreThanTheLogHasCommitted() throws Exception {
+        commitIndex = 59;
+        assertThat(append().getFollowerCommit()).isEqualTo(59);
+        assertThat(append(82).getFollowerCommit()).isEqualTo(59);
+        flushIndex = 59;
+        assertThat(append(82).getFollowerCommit()).isEqualTo(59);
+    }
+
+    @Test
     void whatIsMeantForANodeThatHasMovedIsNotAnsweredInItsName() {
         receiver = "node3";
         assertThatThrownBy(() -> append(81, 82)).hasMessageContaining("node2, not node3");
@@ -105,6 +115,7 @@ class AppendGuardTest {
                                     case "getFlushIndex" -> flushIndex;
                                     case "getNextIndex" -> lastIndex + 1;
                                     case "getSnapshotIndex" -> snapshotIndex;
+                                    case "getLastCommittedIndex" -> commitIndex;
                                     case "contains" -> {
                                         TermIndex asked = (TermIndex) arguments[0];
                                         yield asked.getTerm() == lastTerm
@@ -134,6 +145,7 @@ class AppendGuardTest {
         return AppendEntriesReplyProto.newBuilder()
                 .setResult(result)
                 .setMatchIndex(matchIndex)
+                .setFollowerCommit(60)
                 .setNextIndex(matchIndex + 1)
                 .build();
     }
