@@ -97,7 +97,7 @@ public record DeviceOperations(
                     ChangeRequest.isCurrentDryRun()
                                     && loss.isEmpty()
                                     && found.foreignVolumes().isEmpty()
-                            ? dryRunVerdict(state, record.id(), id) + ", but "
+                            ? "the device can be replaced (keep the old disk until the cluster is healthy), but "
                             : "";
             int semicolon = message.lastIndexOf("; ");
             throw ControlException.conflict(
@@ -105,12 +105,6 @@ public record DeviceOperations(
                     prefix + (semicolon < 0 ? message : message.substring(0, semicolon)),
                     semicolon < 0 ? "look at the node's log" : message.substring(semicolon + 2));
         }
-    }
-
-    private static String dryRunVerdict(ControlState state, NodeId node, DeviceId device) {
-        return LastCopies.mayDiffer(state, node, device)
-                ? "the device can be replaced (keep the old disk: it may have the only correct copy of blocks whose replicas differ)"
-                : "the cluster does not need the device's data";
     }
 
     /** A foreign device is deleted only with a consent that names all of its volumes. */

@@ -57,14 +57,6 @@ public final class LastCopies {
                 .map("may have fragments of the blocks that pool %s has lost"::formatted);
     }
 
-    /** Whether the device may have the only correct copy of blocks whose replicas differ. */
-    public static boolean mayDiffer(ControlState state, NodeId node, DeviceId device) {
-        return state.placementGroups().values().stream()
-                .anyMatch(group ->
-                        mayHold(group, node, device)
-                                && state.damageOf(group.id()).hasDifferences());
-    }
-
     /** The device of a former member is not recorded, and a recovery can use its stale replica. */
     private static boolean mayHold(PgConfig group, NodeId node, DeviceId device) {
         Member member = group.members().get(node);
