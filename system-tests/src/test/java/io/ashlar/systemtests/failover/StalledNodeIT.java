@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import tools.jackson.databind.JsonNode;
 
 /** A node with a stuck thread or a stale view is reported, loses its roles, and recovers. */
 @Tag("cluster")
+@Isolated // beside a loaded cluster, its nodes take more than two minutes to start
 final class StalledNodeIT {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
     private static final Path DIRECTORY = Path.of(System.getProperty("ashlar.target"), "stalled");
