@@ -6,10 +6,12 @@ import io.ashlar.api.Schemas;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.LocalDevice;
 import io.ashlar.http.routes.ApiFixture;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
+import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.testsupport.Fixtures;
@@ -124,6 +126,19 @@ class DeviceReplacementTest extends ApiFixture {
                 };
         assertThat(failure(query("POST", REPLACE, "dryRun=true", "{}"), 409).message())
                 .contains("can be replaced", "keep the old disk until the cluster is healthy");
+    }
+
+    @Test
+    void aDeviceIsReplacedWhileReplicasDiffer() {
+        var blocks =
+                new GroupDamage.Range(
+                        GroupDamage.Kind.DIFFERING, new VolumeId(1), 0, 1, 1, true, 0);
+        var damage = new GroupDamage(List.of(blocks), false, List.of());
+        for (PgConfig group : metadata.state().placementGroups().values()) {
+            metadata.apply(
+                    new ClusterCommand.ReportDamage(group.id(), group.primaryEpoch(), damage));
+        }
+        assertThat(send("POST", REPLACE, "{}").status()).isEqualTo(200);
     }
 
     @Test
