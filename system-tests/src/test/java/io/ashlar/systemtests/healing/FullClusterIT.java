@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * File systems that are really full, of which every node has one: what RocksDB needs to make room
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("faults")
 @Tag("needs.root")
+@Isolated // beside a loaded cluster, its nodes take more than two minutes to restart
 final class FullClusterIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int NODES = 3;

@@ -3,7 +3,6 @@ package io.ashlar.systemtests.iscsi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
-import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.cluster.WithCluster;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
@@ -14,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Random;
@@ -94,22 +92,21 @@ final class RawSessionsIT {
                 new RawConnection(
                         SessionOptions.of(cluster.portal(node), cluster.targetName()), null, 1)) {
             int cmdSn = host.execute(write(lun, old), 1);
-            host.send(write(lun, data), cmdSn, data.length / 2);
-            Pdu r2t = host.receive();
-            assertThat(r2t.opcode()).isEqualTo(Opcode.R2T);
             long rejected = rejections(cluster);
-            assertThat(flipCopies(cluster, node, Arrays.copyOfRange(data, 1000, 1064)))
-                    .isPositive();
-            host.transfer(r2t, data);
+            // If flipCopies takes over 8 s, the owner refuses the write for its age, unverified.
+            for (int attempt = 1; rejections(cluster) == rejected; attempt++) {
+                assertThat(attempt).as("attempts until a node logs the corruption").isLessThan(6);
+                host.send(write(lun, data), cmdSn, data.length / 2);
+                Pdu r2t = host.receive();
+                assertThat(r2t.opcode()).isEqualTo(Opcode.R2T);
+                assertThat(flipCopies(cluster, node, Arrays.copyOfRange(data, 1000, 1064)))
+                        .isPositive();
+                host.transfer(r2t, data);
 
-            assertThat(host.status(cmdSn)).isEqualTo(ScsiResult.BUSY);
-            // A background thread writes the log.
-            Waiting.until(
-                    "a node logs the corruption",
-                    Duration.ofSeconds(30),
-                    () -> rejections(cluster) > rejected);
-            assertThat(read(cluster, lun, old.length)).isEqualTo(old);
-            host.execute(write(lun, data), cmdSn + 1);
+                assertThat(host.status(cmdSn++)).isEqualTo(ScsiResult.BUSY);
+                assertThat(read(cluster, lun, old.length)).isEqualTo(old);
+            }
+            host.execute(write(lun, data), cmdSn);
         }
         assertThat(read(cluster, lun, data.length)).isEqualTo(data);
         cluster.awaitHealthy();
