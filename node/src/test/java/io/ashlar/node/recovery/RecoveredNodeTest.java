@@ -106,10 +106,10 @@ final class RecoveredNodeTest {
                                 "/v1/nodes/1/devices/" + first + "/replace",
                                 "{\"acceptLoss\":[\"d*\"]}"))
                 .contains("\"failed\":\"" + first);
-        assertThat(node.filesIn("one").keySet())
-                .noneMatch(file -> file.toString().startsWith("aside"));
 
         node.stop();
+        assertThat(node.filesIn("one").keySet())
+                .noneMatch(file -> file.toString().startsWith("aside"));
         node.start();
         node.awaitReady();
         assertThat(node.send("GET", "/v1/local", "")).doesNotContain("\"foreign\":true", first);
