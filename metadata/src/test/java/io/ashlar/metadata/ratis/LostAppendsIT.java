@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 class LostAppendsIT {
     private static final String APPEND = "RaftServerImpl.appendEntries";
+    private static final String VOTE = "RaftServerImpl.requestVote";
 
     private static final Duration LIMIT = Duration.ofSeconds(15);
 
@@ -35,6 +36,7 @@ class LostAppendsIT {
     @AfterEach
     void stop() {
         CodeInjectionForTesting.remove(APPEND);
+        CodeInjectionForTesting.remove(VOTE);
         group.close();
     }
 
@@ -44,6 +46,17 @@ class LostAppendsIT {
                 (_, from, arguments) -> {
                     if (Peers.id(leader).equals(from) && hasEntries(arguments)) {
                         action.run();
+                    }
+                    return true;
+                });
+    }
+
+    private static void loseRequests(String kind, CodeInjectionForTesting.Code isLost) {
+        CodeInjectionForTesting.put(
+                kind,
+                (to, from, arguments) -> {
+                    if (isLost.execute(to, from, arguments)) {
+                        throw new IllegalStateException("the request is lost");
                     }
                     return true;
                 });
@@ -135,18 +148,14 @@ class LostAppendsIT {
         RaftPeerId follower = Peers.id(group.nodes.get(next).node());
         RaftLog log = group.engines.get(next).run().division().getRaftLog();
         long first = leader.run().division().getRaftLog().getNextIndex();
-        CodeInjectionForTesting.put(
+        loseRequests(
                 APPEND,
-                (to, _, arguments) -> {
-                    if (follower.equals(to)
-                            && arguments[arguments.length - 1]
-                                    instanceof AppendEntriesRequestProto request
-                            && request.getLeaderCommit() == first
-                            && request.getPreviousLog().getIndex() == first) {
-                        throw new IllegalStateException("the request is lost");
-                    }
-                    return true;
-                });
+                (to, _, arguments) ->
+                        follower.equals(to)
+                                && arguments[arguments.length - 1]
+                                        instanceof AppendEntriesRequestProto request
+                                && request.getLeaderCommit() == first
+                                && request.getPreviousLog().getIndex() == first);
         leader.propose(new byte[] {'y'}, LIMIT).join();
         await().atMost(LIMIT).until(() -> log.getFlushIndex() == first);
 
@@ -165,6 +174,65 @@ class LostAppendsIT {
             release.run();
         }
         group.assertAllApplyAnEntry();
+    }
+
+    /** Until its disk has truncated the log, Ratis reports the replaced entries' flush index. */
+    @Test
+    void aFollowerAcknowledgesNothingWhileItsTruncationHangs() throws Exception {
+        group.startAll(root, 3);
+        RatisEngine former = group.leader();
+        RaftPeerId follower = former.run().division().getId();
+        RaftLog log = former.run().division().getRaftLog();
+        long first = log.getNextIndex();
+        RatisEngine leader = deposeWithUncommittedEntries(former);
+        RaftLog leaderLog = leader.run().division().getRaftLog();
+
+        Runnable release = HungLog.hang(log);
+        CompletableFuture<?> command;
+        try {
+            loseRequests(
+                    APPEND, (to, _, arguments) -> !follower.equals(to) && hasEntries(arguments));
+            command = leader.propose(new byte[] {'z'}, TestEngines.TIMEOUT);
+            await().atMost(LIMIT).until(() -> leaderLog.getNextIndex() > first + 1);
+            await("the follower has the command in memory")
+                    .atMost(LIMIT)
+                    .until(() -> log.contains(leaderLog.getLastEntryTermIndex()));
+            leader.run().reconnect(follower);
+            await().atMost(LIMIT)
+                    .during(Duration.ofSeconds(5))
+                    .untilAsserted(() -> {
+                        assertThat(command).isNotDone();
+                        assertThat(leader.run().appenders().running())
+                                .filteredOn(each -> each.getFollowerId().equals(follower))
+                                .extracting(each -> each.getFollower().getMatchIndex())
+                                .singleElement()
+                                .matches(matched -> matched < first);
+                    });
+        } finally {
+            release.run();
+        }
+        assertThat(command).succeedsWithin(LIMIT);
+        CodeInjectionForTesting.remove(APPEND);
+        group.assertAllApplyAnEntry();
+    }
+
+    /** Returns the new leader. The former one gets no appends, and cannot be elected. */
+    private RatisEngine deposeWithUncommittedEntries(RatisEngine former) {
+        RaftPeerId id = former.run().division().getId();
+        RaftLog log = former.run().division().getRaftLog();
+        long last = log.getNextIndex() + 4;
+        loseRequests(VOTE, (_, from, _) -> id.equals(from));
+        loseRequests(APPEND, (to, from, _) -> id.equals(to) || id.equals(from));
+        for (long index = log.getNextIndex(); index <= last; index++) {
+            var _ = former.propose(new byte[] {'y'}, Duration.ofSeconds(1));
+        }
+        await().atMost(LIMIT).until(() -> log.getFlushIndex() >= last);
+        return await("a new leader")
+                .atMost(TestEngines.TIMEOUT)
+                .ignoreExceptions()
+                .until(
+                        group::leader,
+                        leader -> !leader.equals(former) && leader.isCaughtUpLeader());
     }
 
     /** Its view would stay behind while it is the primary of groups. */

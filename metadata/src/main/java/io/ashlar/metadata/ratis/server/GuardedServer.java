@@ -22,9 +22,8 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A proxy for Ratis's server, for requests from other nodes: append replies pass {@link
- * AppendGuard}, pre-votes pass {@link SilentPeers}, and a read index waits for {@link
- * LeadershipCheck}.
+ * A proxy for Ratis's server, for requests from other nodes: appends pass {@link AppendGuard},
+ * pre-votes pass {@link SilentPeers}, and a read index waits for {@link LeadershipCheck}.
  */
 public final class GuardedServer implements InvocationHandler {
     private final RaftServer server;
@@ -68,19 +67,16 @@ public final class GuardedServer implements InvocationHandler {
         if (asked instanceof ReadIndexRequestProto request) {
             return readIndex(request);
         }
-        Object result;
-        try {
-            result =
-                    asked instanceof AppendEntriesRequestProto request
-                            ? method.invoke(server, AppendGuard.withSafeCommit(request))
-                            : method.invoke(server, arguments);
-        } catch (InvocationTargetException e) {
-            throw e.getCause() == null ? e : e.getCause();
-        }
         if (asked instanceof AppendEntriesRequestProto request) {
             request.getCommitInfosList()
                     .forEach(info -> leaderCommits.accept(info.getCommitIndex()));
-            return appends.check(request, result);
+            return appends.append(request);
+        }
+        Object result;
+        try {
+            result = method.invoke(server, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause() == null ? e : e.getCause();
         }
         if (asked instanceof RequestVoteRequestProto request
                 && result instanceof RequestVoteReplyProto reply) {

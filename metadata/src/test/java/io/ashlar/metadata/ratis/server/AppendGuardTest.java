@@ -30,6 +30,11 @@ class AppendGuardTest {
     private long commitIndex = 60;
     private String receiver = "node2";
     private AppendResult result = AppendResult.SUCCESS;
+    private Runnable onAppend = () -> {};
+    private CompletableFuture<?> written = CompletableFuture.completedFuture(null);
+    private final RaftServer guarded =
+            GuardedServer.around(
+                    fakeServer(), new LeadershipCheck(Set.of()), new SilentPeers(), _ -> {});
 
     @Test
     void whatIsInTheLogAndSyncedIsConfirmed() throws Exception {
@@ -81,6 +86,45 @@ class AppendGuardTest {
     }
 
     @Test
+    void replacedEntriesAreNotDurableUntilTheirAppendEnds() throws Exception {
+        CompletableFuture<?> truncation = startTruncationAt(60);
+        assertRefused(append(60), 60);
+        assertThat(append().getFollowerCommit()).isEqualTo(59);
+        result = AppendResult.INCONSISTENCY;
+        assertThat(append(70).getFollowerCommit()).isEqualTo(59);
+
+        result = AppendResult.SUCCESS;
+        flushIndex = 60;
+        truncation.complete(null);
+        assertThat(append(60)).isEqualTo(confirmation(60));
+    }
+
+    /** Installing a snapshot drops the queued writes, whose appends then never end. */
+    @Test
+    void aLaterWriteEndsADroppedTruncation() throws Exception {
+        var _ = startTruncationAt(60);
+        snapshotIndex = 100;
+        onAppend =
+                () -> {
+                    lastIndex = 101;
+                    flushIndex = 101;
+                };
+        assertThat(append(101)).isEqualTo(confirmation(101));
+    }
+
+    /** Completing the result ends the append. */
+    private CompletableFuture<?> startTruncationAt(long index) throws Exception {
+        var truncation = new CompletableFuture<>();
+        lastTerm = 4;
+        written = truncation;
+        assertThat(guarded.appendEntriesAsync(request(index))).isNotDone();
+        written = CompletableFuture.completedFuture(null);
+        lastTerm = 5;
+        lastIndex = index;
+        return truncation;
+    }
+
+    @Test
     void whatIsMeantForANodeThatHasMovedIsNotAnsweredInItsName() {
         receiver = "node3";
         assertThatThrownBy(() -> append(81, 82)).hasMessageContaining("node2, not node3");
@@ -94,6 +138,10 @@ class AppendGuardTest {
     }
 
     private AppendEntriesReplyProto append(long... indexes) throws Exception {
+        return guarded.appendEntriesAsync(request(indexes)).get();
+    }
+
+    private AppendEntriesRequestProto request(long... indexes) {
         RaftGroupId group = RaftGroupId.valueOf(UUID.randomUUID());
         AppendEntriesRequestProto.Builder request =
                 AppendEntriesRequestProto.newBuilder()
@@ -106,7 +154,10 @@ class AppendGuardTest {
         for (long index : indexes) {
             request.addEntries(LogEntryProto.newBuilder().setTerm(5).setIndex(index));
         }
-        long confirmed = indexes.length == 0 ? -1 : indexes[indexes.length - 1];
+        return request.build();
+    }
+
+    private RaftServer fakeServer() {
         RaftLog log =
                 fake(
                         RaftLog.class,
@@ -116,29 +167,33 @@ class AppendGuardTest {
                                     case "getNextIndex" -> lastIndex + 1;
                                     case "getSnapshotIndex" -> snapshotIndex;
                                     case "getLastCommittedIndex" -> commitIndex;
+                                    case "getTermIndex" -> entry((long) arguments[0]);
                                     case "contains" -> {
                                         TermIndex asked = (TermIndex) arguments[0];
-                                        yield asked.getTerm() == lastTerm
-                                                && asked.getIndex() <= lastIndex;
+                                        yield asked.equals(entry(asked.getIndex()));
                                     }
                                     default -> throw new AssertionError(method);
                                 });
         RaftServer.Division division = fake(RaftServer.Division.class, (_, _, _) -> log);
-        RaftServer server =
-                fake(
-                        RaftServer.class,
-                        (_, method, _) ->
-                                switch (method.getName()) {
-                                    case "getDivision" -> division;
-                                    case "getId" -> RaftPeerId.valueOf("node2");
-                                    default ->
-                                            CompletableFuture.completedFuture(
-                                                    confirmation(confirmed));
-                                });
-        return GuardedServer.around(
-                        server, new LeadershipCheck(Set.of()), new SilentPeers(), _ -> {})
-                .appendEntriesAsync(request.build())
-                .get();
+        return fake(
+                RaftServer.class,
+                (_, method, arguments) ->
+                        switch (method.getName()) {
+                            case "getDivision" -> division;
+                            case "getId" -> RaftPeerId.valueOf("node2");
+                            default -> answer((AppendEntriesRequestProto) arguments[0]);
+                        });
+    }
+
+    private TermIndex entry(long index) {
+        return index <= lastIndex ? TermIndex.valueOf(lastTerm, index) : null;
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> answer(AppendEntriesRequestProto request) {
+        onAppend.run();
+        long confirmed =
+                request.getEntriesCount() == 0 ? -1 : request.getEntriesList().getLast().getIndex();
+        return written.thenApply(_ -> confirmation(confirmed));
     }
 
     private AppendEntriesReplyProto confirmation(long matchIndex) {
