@@ -94,7 +94,7 @@ final class RawSessionsIT {
             int cmdSn = host.execute(write(lun, old), 1);
             long rejected = rejections(cluster);
             // If flipCopies takes over 8 s, the owner refuses the write for its age, unverified.
-            for (int attempt = 1; rejections(cluster) == rejected; attempt++) {
+            for (int attempt = 1; attempt == 1 || rejections(cluster) == rejected; attempt++) {
                 assertThat(attempt).as("attempts until a node logs the corruption").isLessThan(6);
                 host.send(write(lun, data), cmdSn, data.length / 2);
                 Pdu r2t = host.receive();
