@@ -131,7 +131,7 @@ final class RatisRun implements AutoCloseable {
         try {
             RaftServer.Division division =
                     server.getDivision(RaftGroupId.valueOf(config.clusterId()));
-            adapter.useCommitIndex(() -> division.getRaftLog().getLastCommittedIndex());
+            adapter.useLogOf(division);
             server.start();
             NewVoter.startAsFollower(division);
             LeaderClient leaders =

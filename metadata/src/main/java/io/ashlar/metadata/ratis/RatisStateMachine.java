@@ -3,6 +3,7 @@ package io.ashlar.metadata.ratis;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
+import io.ashlar.metadata.ratis.server.FlushIndex;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -52,6 +54,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private final Runnable committed;
     private final ApplyBatches batches;
     private volatile LongSupplier commitIndex = () -> RaftLog.INVALID_LOG_INDEX;
+    private volatile LongConsumer truncations = _ -> {};
     private final Consumer<String> failed;
     private final Consumer<String> closed;
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
@@ -105,8 +108,9 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /** Call before the server starts; the log does not exist when this object is created. */
-    void useCommitIndex(LongSupplier index) {
-        commitIndex = index;
+    void useLogOf(RaftServer.Division division) {
+        commitIndex = () -> division.getRaftLog().getLastCommittedIndex();
+        truncations = first -> FlushIndex.of(division.getRaftLog()).onTruncation(first);
     }
 
     long publishedTerm() {
@@ -303,6 +307,13 @@ final class RatisStateMachine extends BaseStateMachine {
         storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file, md5), last));
         mayHaveSnapshot = true;
         return last.getIndex();
+    }
+
+    /** Called under the log's write lock, before the truncation is queued. */
+    @Override
+    public CompletableFuture<Void> truncate(long firstIndex) {
+        truncations.accept(firstIndex);
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override

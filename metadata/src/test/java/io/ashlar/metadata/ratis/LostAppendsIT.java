@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.ratis.server.ListenerOptions;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +14,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.HungLog;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -214,6 +220,89 @@ class LostAppendsIT {
         assertThat(command).succeedsWithin(LIMIT);
         CodeInjectionForTesting.remove(APPEND);
         group.assertAllApplyAnEntry();
+    }
+
+    /** A snapshot of such entries would leave the replaced ones in the log, as committed. */
+    @Test
+    void aFollowerCommitsNothingWhileItsTruncationHangs() throws Exception {
+        group.startAll(root, 3);
+        RatisEngine former = group.leader();
+        RaftLog log = former.run().division().getRaftLog();
+        long first = log.getNextIndex();
+        RatisEngine leader = deposeWithUncommittedEntries(former);
+        TermIndex committed = leader.run().division().getRaftLog().getLastEntryTermIndex();
+
+        Runnable release = HungLog.hang(log);
+        try {
+            CodeInjectionForTesting.remove(APPEND);
+            await().atMost(LIMIT).until(() -> log.contains(committed));
+            await().atMost(LIMIT)
+                    .during(Duration.ofSeconds(3))
+                    .untilAsserted(() -> {
+                        assertThat(log.getLastCommittedIndex()).isLessThan(first);
+                        assertThat(log.getFlushIndex()).isLessThan(first);
+                    });
+        } finally {
+            release.run();
+        }
+        group.assertAllApplyAnEntry();
+    }
+
+    /** Only the third node stores the entries of its term. */
+    @Test
+    void aLeaderCommitsNothingWhileItsTruncationHangs() throws Exception {
+        group.startAll(root, 3);
+        RatisEngine hung = group.leader();
+        RaftPeerId id = hung.run().division().getId();
+        RaftLog log = hung.run().division().getRaftLog();
+        RatisEngine failed = deposeWithUncommittedEntries(hung);
+        RaftPeerId failedId = failed.run().division().getId();
+        TermIndex committed = failed.run().division().getRaftLog().getLastEntryTermIndex();
+        RatisEngine third =
+                group.engines.stream()
+                        .filter(each -> !each.equals(hung) && !each.equals(failed))
+                        .findFirst()
+                        .orElseThrow();
+
+        Runnable release = HungLog.hang(log);
+        try {
+            CodeInjectionForTesting.remove(APPEND);
+            await().atMost(LIMIT).until(() -> log.contains(committed));
+            loseRequests(VOTE, (_, from, _) -> !id.equals(from));
+            failed.close();
+            group.engines.remove(failed);
+            requestElection(hung, failedId, committed);
+            RaftLog thirdLog = third.run().division().getRaftLog();
+            await("the third node has the first entry of the term")
+                    .atMost(LIMIT)
+                    .until(() -> thirdLog.getFlushIndex() > committed.getIndex());
+            await().atMost(LIMIT)
+                    .during(Duration.ofSeconds(2))
+                    .until(() -> log.getLastCommittedIndex() <= committed.getIndex());
+        } finally {
+            release.run();
+        }
+        CodeInjectionForTesting.remove(VOTE);
+        group.assertAllApplyAnEntry();
+    }
+
+    /** As {@link EarlyElection} does when the leader is silent. */
+    private static void requestElection(RatisEngine node, RaftPeerId leader, TermIndex last)
+            throws IOException {
+        RaftServer.Division division = node.run().division();
+        var header =
+                RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(leader.toByteString())
+                        .setReplyId(division.getId().toByteString())
+                        .setRaftGroupId(
+                                RaftGroupIdProto.newBuilder()
+                                        .setId(division.getGroup().getGroupId().toByteString()));
+        division.getRaftServer()
+                .startLeaderElection(
+                        StartLeaderElectionRequestProto.newBuilder()
+                                .setServerRequest(header)
+                                .setLeaderLastEntry(last.toProto())
+                                .build());
     }
 
     /** Returns the new leader. The former one gets no appends, and cannot be elected. */

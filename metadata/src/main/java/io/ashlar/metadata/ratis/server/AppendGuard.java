@@ -1,9 +1,7 @@
 package io.ashlar.metadata.ratis.server;
 
 import java.io.IOException;
-import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -24,68 +22,33 @@ import org.slf4j.LoggerFactory;
  *       (RatisProperties turns that option off; this class is a second safeguard.)
  *   <li>Without that option it acknowledges an append whose entries are all in memory, although
  *       their first append may still be waiting for its fsync.
- *   <li>It replaces conflicting entries in memory at once, but keeps their flush index until the
- *       file is truncated. Meanwhile the new entries appear to be durable.
+ *   <li>It checks an append's term under its lock, but changes the log outside it. A vote in
+ *       between ignores the entries, and a newer leader's entries could be replaced by them.
  * </ul>
  *
  * <p>The leader counts such a reply towards the majority. A committed command could then be lost
  * with one node, and the follower would never catch up. This class turns a false acknowledgement
  * into an inconsistency reply, which makes the leader resend the entries.
  */
-final class AppendGuard {
+record AppendGuard(RaftServer server) {
     private static final Logger LOG = LoggerFactory.getLogger(AppendGuard.class);
-
-    private final RaftServer server;
-
-    /** The first index that each incomplete append replaces, by the append's number. */
-    private final NavigableMap<Long, Long> truncations = new ConcurrentSkipListMap<>();
-
-    private long appends;
-
-    AppendGuard(RaftServer server) {
-        this.server = server;
-    }
 
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
             throws IOException {
-        RaftLog log =
-                GuardedServer.division(server, request.getServerRequest().getRaftGroupId())
-                        .getRaftLog();
+        RaftServer.Division division =
+                GuardedServer.division(server, request.getServerRequest().getRaftGroupId());
         AppendEntriesRequestProto safe = withSafeCommit(request);
         CompletableFuture<AppendEntriesReplyProto> answer =
                 request.getEntriesCount() == 0
                         ? server.appendEntriesAsync(safe)
-                        : appendEntries(safe, log);
-        return answer.thenApply(reply -> check(request, reply, log));
+                        : appendExclusively(safe);
+        return answer.thenApply(reply -> check(request, reply, division));
     }
 
-    /** Synchronized, so that no other append changes the log after the search for a conflict. */
-    private synchronized CompletableFuture<AppendEntriesReplyProto> appendEntries(
-            AppendEntriesRequestProto request, RaftLog log) throws IOException {
-        long number = ++appends;
-        boolean hasNewEntry = !log.contains(lastEntry(request));
-        request.getEntriesList().stream()
-                .filter(entry -> conflicts(log, entry))
-                .findFirst()
-                .ifPresent(entry -> truncations.put(number, entry.getIndex()));
-        return server.appendEntriesAsync(request)
-                .whenComplete((_, _) -> truncations.remove(number))
-                .thenApply(reply -> {
-                    // Writes are in order. An append that a snapshot has dropped never ends.
-                    if (hasNewEntry && reply.getResult() == AppendResult.SUCCESS) {
-                        truncations.headMap(number).clear();
-                    }
-                    return reply;
-                });
-    }
-
-    private static boolean conflicts(RaftLog log, LogEntryProto entry) {
-        TermIndex held = log.getTermIndex(entry.getIndex());
-        return held != null && held.getTerm() != entry.getTerm();
-    }
-
-    private static TermIndex lastEntry(AppendEntriesRequestProto request) {
-        return TermIndex.valueOf(request.getEntriesList().getLast());
+    /** Ratis changes the log in memory on the calling thread, and does not wait for the write. */
+    private synchronized CompletableFuture<AppendEntriesReplyProto> appendExclusively(
+            AppendEntriesRequestProto request) throws IOException {
+        return server.appendEntriesAsync(request);
     }
 
     /**
@@ -100,24 +63,47 @@ final class AppendGuard {
                 : request.toBuilder().setLeaderCommit(last).build();
     }
 
-    private AppendEntriesReplyProto check(
-            AppendEntriesRequestProto request, AppendEntriesReplyProto reply, RaftLog log) {
-        long durable = durableIndex(log);
-        AppendEntriesReplyProto limited =
-                withCommitAtMost(reply, Math.min(durable, log.getLastCommittedIndex()));
-        if (reply.getResult() != AppendResult.SUCCESS || request.getEntriesCount() == 0) {
-            return limited;
+    private static AppendEntriesReplyProto check(
+            AppendEntriesRequestProto request,
+            AppendEntriesReplyProto reply,
+            RaftServer.Division division) {
+        if (reply.getResult() != AppendResult.SUCCESS) {
+            return reply;
         }
-        TermIndex last = lastEntry(request);
-        if (last.getIndex() <= durable && holds(log, last)) {
-            return limited;
+        return checkEntries(request, withDurableCommit(reply, division.getRaftLog()), division);
+    }
+
+    /**
+     * Ratis reports the requested commit index, even if the log is not durable up to it. The leader
+     * takes the reported index as matched ({@link PromptAppender}).
+     */
+    private static AppendEntriesReplyProto withDurableCommit(
+            AppendEntriesReplyProto reply, RaftLog log) {
+        long committed = log.getLastCommittedIndex();
+        return reply.getFollowerCommit() <= committed
+                ? reply
+                : reply.toBuilder().setFollowerCommit(committed).build();
+    }
+
+    private static AppendEntriesReplyProto checkEntries(
+            AppendEntriesRequestProto request,
+            AppendEntriesReplyProto reply,
+            RaftServer.Division division) {
+        if (request.getEntriesCount() == 0) {
+            return reply;
         }
-        long nextIndex = Math.min(log.getNextIndex(), durable + 1);
+        RaftLog log = division.getRaftLog();
+        LogEntryProto last = request.getEntries(request.getEntriesCount() - 1);
+        if (holds(log, TermIndex.valueOf(last.getTerm(), last.getIndex()))
+                && division.getInfo().getCurrentTerm() == request.getLeaderTerm()) {
+            return reply;
+        }
+        long nextIndex = Math.min(log.getNextIndex(), log.getFlushIndex() + 1);
         LOG.debug(
                 "the log holds entries before {} only, not up to {} as it was to be confirmed",
                 nextIndex,
                 last.getIndex());
-        return limited.toBuilder()
+        return reply.toBuilder()
                 .setServerReply(reply.getServerReply().toBuilder().setSuccess(false))
                 .setResult(AppendResult.INCONSISTENCY)
                 .setNextIndex(nextIndex)
@@ -125,28 +111,9 @@ final class AppendGuard {
                 .build();
     }
 
-    /** Reads the flush index last, since a truncation lowers it before it ends. */
-    private long durableIndex(RaftLog log) {
-        long intact = Long.MAX_VALUE;
-        for (long replaced : truncations.values()) {
-            intact = Math.min(intact, replaced - 1);
-        }
-        return Math.max(log.getSnapshotIndex(), Math.min(intact, log.getFlushIndex()));
-    }
-
-    /**
-     * Ratis reports the requested commit index, even if the log is not durable up to it. The leader
-     * takes the reported index as matched ({@link PromptAppender}).
-     */
-    private static AppendEntriesReplyProto withCommitAtMost(
-            AppendEntriesReplyProto reply, long index) {
-        return reply.getFollowerCommit() <= index
-                ? reply
-                : reply.toBuilder().setFollowerCommit(index).build();
-    }
-
     /** Entries covered by a snapshot may already be purged. */
     private static boolean holds(RaftLog log, TermIndex last) {
-        return last.getIndex() <= log.getSnapshotIndex() || log.contains(last);
+        return last.getIndex() <= log.getSnapshotIndex()
+                || (last.getIndex() <= log.getFlushIndex() && log.contains(last));
     }
 }

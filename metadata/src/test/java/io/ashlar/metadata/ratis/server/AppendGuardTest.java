@@ -2,12 +2,16 @@ package io.ashlar.metadata.ratis.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -16,6 +20,7 @@ import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -30,8 +35,8 @@ class AppendGuardTest {
     private long commitIndex = 60;
     private String receiver = "node2";
     private AppendResult result = AppendResult.SUCCESS;
+    private long currentTerm = 5;
     private Runnable onAppend = () -> {};
-    private CompletableFuture<?> written = CompletableFuture.completedFuture(null);
     private final RaftServer guarded =
             GuardedServer.around(
                     fakeServer(), new LeadershipCheck(Set.of()), new SilentPeers(), _ -> {});
@@ -86,42 +91,34 @@ class AppendGuardTest {
     }
 
     @Test
-    void replacedEntriesAreNotDurableUntilTheirAppendEnds() throws Exception {
-        CompletableFuture<?> truncation = startTruncationAt(60);
-        assertRefused(append(60), 60);
-        assertThat(append().getFollowerCommit()).isEqualTo(59);
-        result = AppendResult.INCONSISTENCY;
-        assertThat(append(70).getFollowerCommit()).isEqualTo(59);
-
-        result = AppendResult.SUCCESS;
-        flushIndex = 60;
-        truncation.complete(null);
-        assertThat(append(60)).isEqualTo(confirmation(60));
+    void anAppendThatAVoteOvertookIsNotConfirmed() throws Exception {
+        onAppend = () -> currentTerm = 6;
+        assertRefused(append(82), 83);
     }
 
-    /** Installing a snapshot drops the queued writes, whose appends then never end. */
     @Test
-    void aLaterWriteEndsADroppedTruncation() throws Exception {
-        var _ = startTruncationAt(60);
-        snapshotIndex = 100;
+    void onlyHeartbeatsOvertakeAnAppend() {
+        var released = new CompletableFuture<Void>();
+        var started = new AtomicInteger();
         onAppend =
                 () -> {
-                    lastIndex = 101;
-                    flushIndex = 101;
+                    if (started.incrementAndGet() == 1) {
+                        released.join();
+                    }
                 };
-        assertThat(append(101)).isEqualTo(confirmation(101));
-    }
-
-    /** Completing the result ends the append. */
-    private CompletableFuture<?> startTruncationAt(long index) throws Exception {
-        var truncation = new CompletableFuture<>();
-        lastTerm = 4;
-        written = truncation;
-        assertThat(guarded.appendEntriesAsync(request(index))).isNotDone();
-        written = CompletableFuture.completedFuture(null);
-        lastTerm = 5;
-        lastIndex = index;
-        return truncation;
+        try (var threads = Executors.newCachedThreadPool()) {
+            var first = threads.submit(() -> append(81));
+            await().until(() -> started.get() == 1);
+            var second = threads.submit(() -> append(82));
+            try {
+                assertThat(threads.submit(() -> append())).succeedsWithin(Duration.ofSeconds(10));
+                await().during(Duration.ofMillis(200)).until(() -> !second.isDone());
+            } finally {
+                released.complete(null);
+            }
+            assertThat(first).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(confirmation(81));
+            assertThat(second).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(confirmation(82));
+        }
     }
 
     @Test
@@ -138,13 +135,10 @@ class AppendGuardTest {
     }
 
     private AppendEntriesReplyProto append(long... indexes) throws Exception {
-        return guarded.appendEntriesAsync(request(indexes)).get();
-    }
-
-    private AppendEntriesRequestProto request(long... indexes) {
         RaftGroupId group = RaftGroupId.valueOf(UUID.randomUUID());
         AppendEntriesRequestProto.Builder request =
                 AppendEntriesRequestProto.newBuilder()
+                        .setLeaderTerm(5)
                         .setServerRequest(
                                 RaftRpcRequestProto.newBuilder()
                                         .setReplyId(RaftPeerId.valueOf(receiver).toByteString())
@@ -154,7 +148,7 @@ class AppendGuardTest {
         for (long index : indexes) {
             request.addEntries(LogEntryProto.newBuilder().setTerm(5).setIndex(index));
         }
-        return request.build();
+        return guarded.appendEntriesAsync(request.build()).get();
     }
 
     private RaftServer fakeServer() {
@@ -167,14 +161,18 @@ class AppendGuardTest {
                                     case "getNextIndex" -> lastIndex + 1;
                                     case "getSnapshotIndex" -> snapshotIndex;
                                     case "getLastCommittedIndex" -> commitIndex;
-                                    case "getTermIndex" -> entry((long) arguments[0]);
                                     case "contains" -> {
                                         TermIndex asked = (TermIndex) arguments[0];
-                                        yield asked.equals(entry(asked.getIndex()));
+                                        yield asked.getTerm() == lastTerm
+                                                && asked.getIndex() <= lastIndex;
                                     }
                                     default -> throw new AssertionError(method);
                                 });
-        RaftServer.Division division = fake(RaftServer.Division.class, (_, _, _) -> log);
+        DivisionInfo info = fake(DivisionInfo.class, (_, _, _) -> currentTerm);
+        RaftServer.Division division =
+                fake(
+                        RaftServer.Division.class,
+                        (_, method, _) -> method.getName().equals("getInfo") ? info : log);
         return fake(
                 RaftServer.class,
                 (_, method, arguments) ->
@@ -185,15 +183,11 @@ class AppendGuardTest {
                         });
     }
 
-    private TermIndex entry(long index) {
-        return index <= lastIndex ? TermIndex.valueOf(lastTerm, index) : null;
-    }
-
     private CompletableFuture<AppendEntriesReplyProto> answer(AppendEntriesRequestProto request) {
         onAppend.run();
         long confirmed =
                 request.getEntriesCount() == 0 ? -1 : request.getEntriesList().getLast().getIndex();
-        return written.thenApply(_ -> confirmation(confirmed));
+        return CompletableFuture.completedFuture(confirmation(confirmed));
     }
 
     private AppendEntriesReplyProto confirmation(long matchIndex) {
