@@ -41,14 +41,10 @@ final class LogSampler {
         storedIndex = log.getFlushIndex();
         if (storedIndex != former || storedIndex >= log.getNextIndex() - 1) {
             stall = LogStall.NONE;
-        } else if (division.getInfo().isLeaderReady()) {
+        } else if (division.getInfo().isLeader()) {
             stall = new LogStall(false, successor());
         } else {
-            stall =
-                    new LogStall(
-                            !division.getInfo().isLeader()
-                                    && committedElsewhere.getAsLong() > storedIndex,
-                            Optional.empty());
+            stall = new LogStall(committedElsewhere.getAsLong() > storedIndex, Optional.empty());
         }
     }
 

@@ -3,13 +3,13 @@ package io.ashlar.metadata.ratis;
 import io.ashlar.metadata.engine.EngineException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
@@ -46,16 +46,10 @@ final class LogTail {
      * @throws EngineException if the end of the log is damaged otherwise
      */
     static boolean repair(Path directory) throws IOException {
-        List<Path> open = new ArrayList<>();
-        try (Stream<Path> files = Files.list(directory)) {
-            files.filter(file -> file.getFileName().toString().startsWith(OPEN_SEGMENT))
-                    .forEach(open::add);
-        }
-        if (open.isEmpty()) {
+        Path last = openSegment(directory).orElse(null);
+        if (last == null) {
             return false;
         }
-        open.sort(Comparator.comparingLong(LogTail::startIndex));
-        Path last = open.getLast();
         if (Files.size(last) > SEGMENT_BYTES_MAX) {
             throw damaged(last, SEGMENT_BYTES_MAX, "the segment is too long");
         }
@@ -80,6 +74,31 @@ final class LogTail {
                 written - end,
                 end);
         return true;
+    }
+
+    /**
+     * Repairs the log and makes it durable, since Ratis takes all that it reads for durable. The
+     * last process may have ended before its fsync. After a failed fsync the page cache may have
+     * records that are marked clean, so they are written again.
+     */
+    static void prepareForStart(Path directory) throws IOException {
+        repair(directory);
+        Path last = openSegment(directory).orElse(null);
+        if (last == null) {
+            return;
+        }
+        byte[] bytes = Files.readAllBytes(last);
+        try (FileChannel channel = FileChannel.open(last, StandardOpenOption.WRITE)) {
+            Channels.newOutputStream(channel).write(bytes, 0, endOfGoodRecords(bytes));
+            channel.force(true);
+        }
+    }
+
+    private static Optional<Path> openSegment(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.getFileName().toString().startsWith(OPEN_SEGMENT))
+                    .max(Comparator.comparingLong(LogTail::startIndex));
+        }
     }
 
     private static int endOfGoodRecords(byte[] bytes) {

@@ -182,7 +182,7 @@ public final class RatisEngine implements ConsensusEngine {
         try {
             RaftDirectory.Use use = directory.open();
             if (use == RaftDirectory.Use.RECOVER) {
-                LogTail.repair(directory.current());
+                LogTail.prepareForStart(directory.current());
             }
             RaftProperties properties = RatisProperties.of(config, directory);
             if (use != RaftDirectory.Use.RECOVER) {
@@ -569,7 +569,7 @@ public final class RatisEngine implements ConsensusEngine {
         RatisRun former = run;
         former.close();
         try {
-            LogTail.repair(directory.current());
+            LogTail.prepareForStart(directory.current());
             run =
                     RatisRun.start(
                             config,

@@ -309,11 +309,16 @@ final class RatisRun implements AutoCloseable {
         return logSampler;
     }
 
-    /** Starts a transfer if this node leads, and does not wait for it. */
+    /**
+     * Starts a transfer if this node leads, and does not wait for it. A leader that is not ready
+     * can only step down.
+     */
     void handOver(RaftPeerId to, Duration timeout) {
         try {
             if (division.getInfo().isLeaderReady()) {
                 server.transferLeadershipAsync(transfer(to, timeout));
+            } else {
+                stepDown(timeout);
             }
         } catch (IOException e) {
             LOG.warn("{} cannot transfer the leadership: {}", self(), e.toString());

@@ -10,8 +10,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.zip.CRC32C;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +45,40 @@ class LogTailTest {
         assertThat(LogTail.repair(directory)).isFalse();
         assertThat(repair()).isFalse();
         assertThat(Files.readAllBytes(segment)).isEqualTo(log);
+    }
+
+    /** A process that was killed before its fsync leaves records that Ratis takes for durable. */
+    @Test
+    void aStartWritesAndFsyncsTheOpenSegment() throws IOException {
+        Path dump = directory.resolve("start.jfr");
+        try (var group = new TestEngines(1, Duration.ofSeconds(1))) {
+            group.startAll(directory, 1);
+            group.engines.removeFirst().close();
+            Path open;
+            try (var files = Files.walk(directory)) {
+                open =
+                        files.filter(file -> file.toString().contains("log_inprogress_"))
+                                .findFirst()
+                                .orElseThrow();
+            }
+            try (var recording = new Recording()) {
+                recording.enable("jdk.FileWrite").withoutThreshold();
+                recording.enable("jdk.FileForce").withoutThreshold();
+                recording.start();
+                group.engines.add(
+                        group.start(group.nodes.getFirst(), directory, group.nodes, true));
+                recording.stop();
+                recording.dump(dump);
+            }
+            assertThat(
+                            RecordingFile.readAllEvents(dump).stream()
+                                    .filter(event ->
+                                            open.toString().equals(event.getString("path")))
+                                    .sorted(Comparator.comparing(RecordedEvent::getStartTime))
+                                    .map(event -> event.getEventType().getName()))
+                    .containsSubsequence("jdk.FileWrite", "jdk.FileForce");
+            group.assertAllApplyAnEntry();
+        }
     }
 
     @Test

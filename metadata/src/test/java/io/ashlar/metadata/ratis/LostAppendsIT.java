@@ -1,11 +1,13 @@
 package io.ashlar.metadata.ratis;
 
+import static io.ashlar.metadata.ratis.RequestFaults.APPEND;
+import static io.ashlar.metadata.ratis.RequestFaults.hasEntries;
+import static io.ashlar.metadata.ratis.RequestFaults.loseRequests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.ratis.server.ListenerOptions;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,12 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.HungLog;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -31,9 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Faults that stop appends, or their replies, while heartbeats pass. */
 @Tag("cluster")
 class LostAppendsIT {
-    private static final String APPEND = "RaftServerImpl.appendEntries";
-    private static final String VOTE = "RaftServerImpl.requestVote";
-
     private static final Duration LIMIT = Duration.ofSeconds(15);
 
     @TempDir Path root;
@@ -42,7 +36,6 @@ class LostAppendsIT {
     @AfterEach
     void stop() {
         CodeInjectionForTesting.remove(APPEND);
-        CodeInjectionForTesting.remove(VOTE);
         group.close();
     }
 
@@ -55,22 +48,6 @@ class LostAppendsIT {
                     }
                     return true;
                 });
-    }
-
-    private static void loseRequests(String kind, CodeInjectionForTesting.Code isLost) {
-        CodeInjectionForTesting.put(
-                kind,
-                (to, from, arguments) -> {
-                    if (isLost.execute(to, from, arguments)) {
-                        throw new IllegalStateException("the request is lost");
-                    }
-                    return true;
-                });
-    }
-
-    private static boolean hasEntries(Object[] arguments) {
-        return arguments[arguments.length - 1] instanceof AppendEntriesRequestProto request
-                && request.getEntriesCount() > 0;
     }
 
     private static boolean hasAppendsInFlight(RatisEngine leader) {
@@ -180,148 +157,6 @@ class LostAppendsIT {
             release.run();
         }
         group.assertAllApplyAnEntry();
-    }
-
-    /** Until its disk has truncated the log, Ratis reports the replaced entries' flush index. */
-    @Test
-    void aFollowerAcknowledgesNothingWhileItsTruncationHangs() throws Exception {
-        group.startAll(root, 3);
-        RatisEngine former = group.leader();
-        RaftPeerId follower = former.run().division().getId();
-        RaftLog log = former.run().division().getRaftLog();
-        long first = log.getNextIndex();
-        RatisEngine leader = deposeWithUncommittedEntries(former);
-        RaftLog leaderLog = leader.run().division().getRaftLog();
-
-        Runnable release = HungLog.hang(log);
-        CompletableFuture<?> command;
-        try {
-            loseRequests(
-                    APPEND, (to, _, arguments) -> !follower.equals(to) && hasEntries(arguments));
-            command = leader.propose(new byte[] {'z'}, TestEngines.TIMEOUT);
-            await().atMost(LIMIT).until(() -> leaderLog.getNextIndex() > first + 1);
-            await("the follower has the command in memory")
-                    .atMost(LIMIT)
-                    .until(() -> log.contains(leaderLog.getLastEntryTermIndex()));
-            leader.run().reconnect(follower);
-            await().atMost(LIMIT)
-                    .during(Duration.ofSeconds(5))
-                    .untilAsserted(() -> {
-                        assertThat(command).isNotDone();
-                        assertThat(leader.run().appenders().running())
-                                .filteredOn(each -> each.getFollowerId().equals(follower))
-                                .extracting(each -> each.getFollower().getMatchIndex())
-                                .singleElement()
-                                .matches(matched -> matched < first);
-                    });
-        } finally {
-            release.run();
-        }
-        assertThat(command).succeedsWithin(LIMIT);
-        CodeInjectionForTesting.remove(APPEND);
-        group.assertAllApplyAnEntry();
-    }
-
-    /** A snapshot of such entries would leave the replaced ones in the log, as committed. */
-    @Test
-    void aFollowerCommitsNothingWhileItsTruncationHangs() throws Exception {
-        group.startAll(root, 3);
-        RatisEngine former = group.leader();
-        RaftLog log = former.run().division().getRaftLog();
-        long first = log.getNextIndex();
-        RatisEngine leader = deposeWithUncommittedEntries(former);
-        TermIndex committed = leader.run().division().getRaftLog().getLastEntryTermIndex();
-
-        Runnable release = HungLog.hang(log);
-        try {
-            CodeInjectionForTesting.remove(APPEND);
-            await().atMost(LIMIT).until(() -> log.contains(committed));
-            await().atMost(LIMIT)
-                    .during(Duration.ofSeconds(3))
-                    .untilAsserted(() -> {
-                        assertThat(log.getLastCommittedIndex()).isLessThan(first);
-                        assertThat(log.getFlushIndex()).isLessThan(first);
-                    });
-        } finally {
-            release.run();
-        }
-        group.assertAllApplyAnEntry();
-    }
-
-    /** Only the third node stores the entries of its term. */
-    @Test
-    void aLeaderCommitsNothingWhileItsTruncationHangs() throws Exception {
-        group.startAll(root, 3);
-        RatisEngine hung = group.leader();
-        RaftPeerId id = hung.run().division().getId();
-        RaftLog log = hung.run().division().getRaftLog();
-        RatisEngine failed = deposeWithUncommittedEntries(hung);
-        RaftPeerId failedId = failed.run().division().getId();
-        TermIndex committed = failed.run().division().getRaftLog().getLastEntryTermIndex();
-        RatisEngine third =
-                group.engines.stream()
-                        .filter(each -> !each.equals(hung) && !each.equals(failed))
-                        .findFirst()
-                        .orElseThrow();
-
-        Runnable release = HungLog.hang(log);
-        try {
-            CodeInjectionForTesting.remove(APPEND);
-            await().atMost(LIMIT).until(() -> log.contains(committed));
-            loseRequests(VOTE, (_, from, _) -> !id.equals(from));
-            failed.close();
-            group.engines.remove(failed);
-            requestElection(hung, failedId, committed);
-            RaftLog thirdLog = third.run().division().getRaftLog();
-            await("the third node has the first entry of the term")
-                    .atMost(LIMIT)
-                    .until(() -> thirdLog.getFlushIndex() > committed.getIndex());
-            await().atMost(LIMIT)
-                    .during(Duration.ofSeconds(2))
-                    .until(() -> log.getLastCommittedIndex() <= committed.getIndex());
-        } finally {
-            release.run();
-        }
-        CodeInjectionForTesting.remove(VOTE);
-        group.assertAllApplyAnEntry();
-    }
-
-    /** As {@link EarlyElection} does when the leader is silent. */
-    private static void requestElection(RatisEngine node, RaftPeerId leader, TermIndex last)
-            throws IOException {
-        RaftServer.Division division = node.run().division();
-        var header =
-                RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(leader.toByteString())
-                        .setReplyId(division.getId().toByteString())
-                        .setRaftGroupId(
-                                RaftGroupIdProto.newBuilder()
-                                        .setId(division.getGroup().getGroupId().toByteString()));
-        division.getRaftServer()
-                .startLeaderElection(
-                        StartLeaderElectionRequestProto.newBuilder()
-                                .setServerRequest(header)
-                                .setLeaderLastEntry(last.toProto())
-                                .build());
-    }
-
-    /** Returns the new leader. The former one gets no appends, and cannot be elected. */
-    private RatisEngine deposeWithUncommittedEntries(RatisEngine former) {
-        RaftPeerId id = former.run().division().getId();
-        RaftLog log = former.run().division().getRaftLog();
-        long last = log.getNextIndex() + 4;
-        loseRequests(VOTE, (_, from, _) -> id.equals(from));
-        loseRequests(APPEND, (to, from, _) -> id.equals(to) || id.equals(from));
-        for (long index = log.getNextIndex(); index <= last; index++) {
-            var _ = former.propose(new byte[] {'y'}, Duration.ofSeconds(1));
-        }
-        await().atMost(LIMIT).until(() -> log.getFlushIndex() >= last);
-        return await("a new leader")
-                .atMost(TestEngines.TIMEOUT)
-                .ignoreExceptions()
-                .until(
-                        group::leader,
-                        leader -> !leader.equals(former) && leader.isCaughtUpLeader());
     }
 
     /** Its view would stay behind while it is the primary of groups. */

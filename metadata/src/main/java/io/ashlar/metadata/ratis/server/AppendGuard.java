@@ -6,6 +6,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -14,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Ensures that a follower acknowledges only entries that are durable in its log. Ratis 3.3.0
- * acknowledges more in three known cases:
+ * acknowledges more in two known cases:
  *
  * <ul>
  *   <li>It treats an append as a duplicate of one in flight if both start at the same entry, even
@@ -22,8 +23,6 @@ import org.slf4j.LoggerFactory;
  *       (RatisProperties turns that option off; this class is a second safeguard.)
  *   <li>Without that option it acknowledges an append whose entries are all in memory, although
  *       their first append may still be waiting for its fsync.
- *   <li>It checks an append's term under its lock, but changes the log outside it. A vote in
- *       between ignores the entries, and a newer leader's entries could be replaced by them.
  * </ul>
  *
  * <p>The leader counts such a reply towards the majority. A committed command could then be lost
@@ -37,18 +36,36 @@ record AppendGuard(RaftServer server) {
             throws IOException {
         RaftServer.Division division =
                 GuardedServer.division(server, request.getServerRequest().getRaftGroupId());
-        AppendEntriesRequestProto safe = withSafeCommit(request);
         CompletableFuture<AppendEntriesReplyProto> answer =
-                request.getEntriesCount() == 0
-                        ? server.appendEntriesAsync(safe)
-                        : appendExclusively(safe);
-        return answer.thenApply(reply -> check(request, reply, division));
+                request.getEntriesCount() == 0 ? send(request) : sendAtomically(request, division);
+        return answer.thenApply(reply -> check(request, reply, division.getRaftLog()));
     }
 
-    /** Ratis changes the log in memory on the calling thread, and does not wait for the write. */
-    private synchronized CompletableFuture<AppendEntriesReplyProto> appendExclusively(
-            AppendEntriesRequestProto request) throws IOException {
-        return server.appendEntriesAsync(request);
+    /**
+     * Ratis checks the term under its lock, but changes the log after releasing it. Meanwhile the
+     * node may vote, or store and commit entries of a newer term, which the append would replace.
+     * So this method holds that lock throughout; Ratis only queues the write.
+     *
+     * <p>A change of role waits for threads that need the lock, so a heartbeat causes it first.
+     */
+    private CompletableFuture<AppendEntriesReplyProto> sendAtomically(
+            AppendEntriesRequestProto request, RaftServer.Division division) throws IOException {
+        DivisionInfo info = division.getInfo();
+        if (!info.isFollower()) {
+            var _ = send(request.toBuilder().clearEntries().build());
+        }
+        synchronized (division) {
+            if ((info.isLeader() || info.isCandidate())
+                    && request.getLeaderTerm() >= info.getCurrentTerm()) {
+                throw new IOException(server.getId() + " is not a follower yet");
+            }
+            return send(request);
+        }
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> send(AppendEntriesRequestProto request)
+            throws IOException {
+        return server.appendEntriesAsync(withSafeCommit(request));
     }
 
     /**
@@ -64,13 +81,11 @@ record AppendGuard(RaftServer server) {
     }
 
     private static AppendEntriesReplyProto check(
-            AppendEntriesRequestProto request,
-            AppendEntriesReplyProto reply,
-            RaftServer.Division division) {
+            AppendEntriesRequestProto request, AppendEntriesReplyProto reply, RaftLog log) {
         if (reply.getResult() != AppendResult.SUCCESS) {
             return reply;
         }
-        return checkEntries(request, withDurableCommit(reply, division.getRaftLog()), division);
+        return checkEntries(request, withDurableCommit(reply, log), log);
     }
 
     /**
@@ -86,16 +101,12 @@ record AppendGuard(RaftServer server) {
     }
 
     private static AppendEntriesReplyProto checkEntries(
-            AppendEntriesRequestProto request,
-            AppendEntriesReplyProto reply,
-            RaftServer.Division division) {
+            AppendEntriesRequestProto request, AppendEntriesReplyProto reply, RaftLog log) {
         if (request.getEntriesCount() == 0) {
             return reply;
         }
-        RaftLog log = division.getRaftLog();
         LogEntryProto last = request.getEntries(request.getEntriesCount() - 1);
-        if (holds(log, TermIndex.valueOf(last.getTerm(), last.getIndex()))
-                && division.getInfo().getCurrentTerm() == request.getLeaderTerm()) {
+        if (holds(log, TermIndex.valueOf(last.getTerm(), last.getIndex()))) {
             return reply;
         }
         long nextIndex = Math.min(log.getNextIndex(), log.getFlushIndex() + 1);

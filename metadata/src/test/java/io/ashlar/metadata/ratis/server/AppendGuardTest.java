@@ -2,16 +2,14 @@ package io.ashlar.metadata.ratis.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -35,8 +33,10 @@ class AppendGuardTest {
     private long commitIndex = 60;
     private String receiver = "node2";
     private AppendResult result = AppendResult.SUCCESS;
-    private long currentTerm = 5;
-    private Runnable onAppend = () -> {};
+    private boolean isCandidate;
+    private boolean stepsDown = true;
+    private final List<String> appends = new ArrayList<>();
+    private RaftServer.Division division;
     private final RaftServer guarded =
             GuardedServer.around(
                     fakeServer(), new LeadershipCheck(Set.of()), new SilentPeers(), _ -> {});
@@ -91,34 +91,18 @@ class AppendGuardTest {
     }
 
     @Test
-    void anAppendThatAVoteOvertookIsNotConfirmed() throws Exception {
-        onAppend = () -> currentTerm = 6;
-        assertRefused(append(82), 83);
+    void aCandidateStepsDownOutsideTheLockUnderWhichItAppends() throws Exception {
+        isCandidate = true;
+        assertThat(append(81, 82)).isEqualTo(confirmation(82));
+        assertThat(appends).containsExactly("0 entries", "2 entries under the lock");
     }
 
     @Test
-    void onlyHeartbeatsOvertakeAnAppend() {
-        var released = new CompletableFuture<Void>();
-        var started = new AtomicInteger();
-        onAppend =
-                () -> {
-                    if (started.incrementAndGet() == 1) {
-                        released.join();
-                    }
-                };
-        try (var threads = Executors.newCachedThreadPool()) {
-            var first = threads.submit(() -> append(81));
-            await().until(() -> started.get() == 1);
-            var second = threads.submit(() -> append(82));
-            try {
-                assertThat(threads.submit(() -> append())).succeedsWithin(Duration.ofSeconds(10));
-                await().during(Duration.ofMillis(200)).until(() -> !second.isDone());
-            } finally {
-                released.complete(null);
-            }
-            assertThat(first).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(confirmation(81));
-            assertThat(second).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(confirmation(82));
-        }
+    void aNodeThatIsStillACandidateGetsNoEntries() {
+        isCandidate = true;
+        stepsDown = false;
+        assertThatThrownBy(() -> append(81, 82)).hasMessageContaining("not a follower");
+        assertThat(appends).containsExactly("0 entries");
     }
 
     @Test
@@ -168,8 +152,18 @@ class AppendGuardTest {
                                     }
                                     default -> throw new AssertionError(method);
                                 });
-        DivisionInfo info = fake(DivisionInfo.class, (_, _, _) -> currentTerm);
-        RaftServer.Division division =
+        DivisionInfo info =
+                fake(
+                        DivisionInfo.class,
+                        (_, method, _) ->
+                                switch (method.getName()) {
+                                    case "isFollower" -> !isCandidate;
+                                    case "isCandidate" -> isCandidate;
+                                    case "isLeader" -> false;
+                                    case "getCurrentTerm" -> 5L;
+                                    default -> throw new AssertionError(method);
+                                });
+        division =
                 fake(
                         RaftServer.Division.class,
                         (_, method, _) -> method.getName().equals("getInfo") ? info : log);
@@ -184,7 +178,11 @@ class AppendGuardTest {
     }
 
     private CompletableFuture<AppendEntriesReplyProto> answer(AppendEntriesRequestProto request) {
-        onAppend.run();
+        appends.add(
+                request.getEntriesCount()
+                        + " entries"
+                        + (Thread.holdsLock(division) ? " under the lock" : ""));
+        isCandidate &= !stepsDown;
         long confirmed =
                 request.getEntriesCount() == 0 ? -1 : request.getEntriesList().getLast().getIndex();
         return CompletableFuture.completedFuture(confirmation(confirmed));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.apache.ratis.server.raftlog.RaftLogIndex;
 import org.junit.jupiter.api.Test;
 
-/** LostAppendsIT tests the class within Ratis. */
+/** TermChangesIT tests the class within Ratis. */
 class FlushIndexTest {
     private final FlushIndex index = new FlushIndex(new RaftLogIndex("flushIndex", 20));
 
