@@ -310,16 +310,20 @@ final class RatisRun implements AutoCloseable {
     }
 
     /**
-     * Starts a transfer if this node leads, and does not wait for it. A leader that is not ready
-     * can only step down.
+     * Starts a transfer if this node leads, and does not wait for it. Steps down if it fails; Ratis
+     * refuses it before the leader's first commit, and during a change of the configuration.
      */
     void handOver(RaftPeerId to, Duration timeout) {
         try {
-            if (division.getInfo().isLeaderReady()) {
-                server.transferLeadershipAsync(transfer(to, timeout));
-            } else {
-                stepDown(timeout);
-            }
+            var _ =
+                    server.transferLeadershipAsync(transfer(to, timeout))
+                            .whenCompleteAsync(
+                                    (reply, failure) -> {
+                                        if (failure != null || !reply.isSuccess()) {
+                                            stepDown(timeout);
+                                        }
+                                    },
+                                    Thread::startVirtualThread);
         } catch (IOException e) {
             LOG.warn("{} cannot transfer the leadership: {}", self(), e.toString());
         }

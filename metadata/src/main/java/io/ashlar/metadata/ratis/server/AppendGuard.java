@@ -5,7 +5,6 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -53,14 +52,39 @@ record AppendGuard(RaftServer server) {
         DivisionInfo info = division.getInfo();
         if (!info.isFollower()) {
             var _ = send(request.toBuilder().clearEntries().build());
+            ListenerTimer.stop(division);
         }
         synchronized (division) {
             if ((info.isLeader() || info.isCandidate())
                     && request.getLeaderTerm() >= info.getCurrentTerm()) {
                 throw new IOException(server.getId() + " is not a follower yet");
             }
-            return send(request);
+            TermIndex last = lastEntry(request);
+            return division.getRaftConf().getLogEntryIndex() > last.getIndex()
+                            && division.getRaftLog().contains(last)
+                    ? sendAsHeartbeat(request, last)
+                    : send(request);
         }
+    }
+
+    /**
+     * For entries that the log already has. Ratis would forget all later configurations, although
+     * they stay in the log.
+     */
+    private CompletableFuture<AppendEntriesReplyProto> sendAsHeartbeat(
+            AppendEntriesRequestProto request, TermIndex last) throws IOException {
+        return send(request.toBuilder().clearEntries().setPreviousLog(last.toProto()).build())
+                .thenApply(reply -> {
+                    var answer = reply.toBuilder().setIsHearbeat(false);
+                    if (reply.getResult() == AppendResult.SUCCESS) {
+                        answer.setMatchIndex(last.getIndex()).setNextIndex(last.getIndex() + 1);
+                    }
+                    return answer.build();
+                });
+    }
+
+    private static TermIndex lastEntry(AppendEntriesRequestProto request) {
+        return TermIndex.valueOf(request.getEntriesList().getLast());
     }
 
     private CompletableFuture<AppendEntriesReplyProto> send(AppendEntriesRequestProto request)
@@ -105,8 +129,8 @@ record AppendGuard(RaftServer server) {
         if (request.getEntriesCount() == 0) {
             return reply;
         }
-        LogEntryProto last = request.getEntries(request.getEntriesCount() - 1);
-        if (holds(log, TermIndex.valueOf(last.getTerm(), last.getIndex()))) {
+        TermIndex last = lastEntry(request);
+        if (holds(log, last)) {
             return reply;
         }
         long nextIndex = Math.min(log.getNextIndex(), log.getFlushIndex() + 1);

@@ -19,6 +19,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -159,14 +160,20 @@ class AppendGuardTest {
                                 switch (method.getName()) {
                                     case "isFollower" -> !isCandidate;
                                     case "isCandidate" -> isCandidate;
-                                    case "isLeader" -> false;
+                                    case "isLeader", "isListener" -> false;
                                     case "getCurrentTerm" -> 5L;
                                     default -> throw new AssertionError(method);
                                 });
+        RaftConfiguration configuration = fake(RaftConfiguration.class, (_, _, _) -> 0L);
         division =
                 fake(
                         RaftServer.Division.class,
-                        (_, method, _) -> method.getName().equals("getInfo") ? info : log);
+                        (_, method, _) ->
+                                switch (method.getName()) {
+                                    case "getInfo" -> info;
+                                    case "getRaftConf" -> configuration;
+                                    default -> log;
+                                });
         return fake(
                 RaftServer.class,
                 (_, method, arguments) ->
