@@ -3,12 +3,14 @@ package io.ashlar.metadata.ratis;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.LogStall;
 import io.ashlar.metadata.ratis.server.Appenders;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
@@ -50,20 +52,28 @@ final class LogSampler {
 
     /**
      * None unless a majority has stored more than this node, so not if all disks stall together.
+     * While the voters change, an election needs a majority of the previous ones too.
      */
     private Optional<NodeId> successor() {
-        List<RaftPeerId> voters =
-                division.getRaftConf().getCurrentPeers().stream().map(RaftPeer::getId).toList();
-        List<FollowerInfo> ahead =
-                appenders.running().stream()
-                        .map(LogAppender::getFollower)
-                        .filter(each ->
-                                voters.contains(each.getId()) && each.getMatchIndex() > storedIndex)
-                        .toList();
-        return 2 * ahead.size() <= voters.size()
-                ? Optional.empty()
-                : ahead.stream()
+        RaftConfiguration configuration = division.getRaftConf();
+        Collection<RaftPeer> voters = configuration.getCurrentPeers();
+        Collection<RaftPeer> previous = configuration.getPreviousPeers();
+        List<FollowerInfo> ahead = ahead(voters);
+        boolean isElectable =
+                2 * ahead.size() > voters.size()
+                        && (previous.isEmpty() || 2 * ahead(previous).size() > previous.size());
+        return isElectable
+                ? ahead.stream()
                         .max(Comparator.comparingLong(FollowerInfo::getMatchIndex))
-                        .map(each -> Peers.node(each.getId()));
+                        .map(each -> Peers.node(each.getId()))
+                : Optional.empty();
+    }
+
+    private List<FollowerInfo> ahead(Collection<RaftPeer> peers) {
+        List<RaftPeerId> ids = peers.stream().map(RaftPeer::getId).toList();
+        return appenders.running().stream()
+                .map(LogAppender::getFollower)
+                .filter(each -> ids.contains(each.getId()) && each.getMatchIndex() > storedIndex)
+                .toList();
     }
 }

@@ -310,8 +310,9 @@ final class RatisRun implements AutoCloseable {
     }
 
     /**
-     * Starts a transfer if this node leads, and does not wait for it. Steps down if it fails; Ratis
-     * refuses it before the leader's first commit, and during a change of the configuration.
+     * Starts a transfer if this node leads, and does not wait for it. Steps down if it fails while
+     * the log still stalls; Ratis refuses it before the leader's first commit, and during a change
+     * of the configuration.
      */
     void handOver(RaftPeerId to, Duration timeout) {
         try {
@@ -319,7 +320,8 @@ final class RatisRun implements AutoCloseable {
                     server.transferLeadershipAsync(transfer(to, timeout))
                             .whenCompleteAsync(
                                     (reply, failure) -> {
-                                        if (failure != null || !reply.isSuccess()) {
+                                        if ((failure != null || !reply.isSuccess())
+                                                && logSampler.stall().successor().isPresent()) {
                                             stepDown(timeout);
                                         }
                                     },

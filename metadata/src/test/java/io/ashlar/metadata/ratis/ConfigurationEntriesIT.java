@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.ratis.server.GuardedAppends;
+import io.ashlar.metadata.ratis.server.GuardedServers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,12 +14,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.HungLog;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
@@ -96,8 +99,43 @@ class ConfigurationEntriesIT {
         }
     }
 
+    /** The other one of two previous voters could not be elected without it. */
     @Test
-    void aLateDuplicateKeepsALaterConfiguration() throws Exception {
+    void aLeaderWhoseVoteIsNeededHasNoSuccessor() throws Exception {
+        group.startAll(root, 2);
+        RatisEngine leader = group.leader();
+        long index = leader.run().division().getRaftLog().getNextIndex();
+        Runnable release = HungLog.hang(leader.run().division().getRaftLog());
+        try {
+            var _ =
+                    leader.changeVoters(
+                            group.nodes.subList(0, 2), group.nodes.subList(0, 3), Set.of());
+            await("the others have the change")
+                    .atMost(TIMEOUT)
+                    .until(() ->
+                            leader.run().appenders().running().stream()
+                                    .allMatch(each -> each.getFollower().getMatchIndex() >= index));
+            await().during(Duration.ofSeconds(2))
+                    .until(() -> leader.logStall().successor().isEmpty());
+        } finally {
+            release.run();
+        }
+    }
+
+    @Test
+    void aLeaderWhoseLogWorksStaysAfterAFailedTransfer() {
+        group.startAll(root, 3);
+        RatisEngine leader = group.leader();
+        long term = leader.run().division().getInfo().getCurrentTerm();
+        leader.handOverLeadership(group.nodes.getLast().node()); // refused for a listener
+        await().during(Duration.ofSeconds(2))
+                .until(() ->
+                        leader.isCaughtUpLeader()
+                                && leader.run().division().getInfo().getCurrentTerm() == term);
+    }
+
+    @Test
+    void lateRequestsKeepALaterConfiguration() throws Exception {
         var slow = new TestEngines(3, Duration.ofSeconds(20));
         try (slow) {
             RatisEngine follower = slow.start(slow.nodes.getFirst(), root, slow.nodes, true);
@@ -126,14 +164,34 @@ class ConfigurationEntriesIT {
             var late = append.addEntries(entry.setIndex(0)).build();
             var resent = append.addEntries(entry.setIndex(1)).build();
 
-            GuardedAppends.deliver(division.getRaftServer(), resent);
-            AppendEntriesReplyProto reply = GuardedAppends.deliver(division.getRaftServer(), late);
+            RaftServer guarded = GuardedServers.around(division.getRaftServer());
+            guarded.appendEntriesAsync(resent).join();
+            AppendEntriesReplyProto reply = guarded.appendEntriesAsync(late).join();
 
             assertThat(division.getRaftConf().getLogEntryIndex()).isEqualTo(1);
             assertThat(reply.getResult()).isEqualTo(AppendEntriesReplyProto.AppendResult.SUCCESS);
             assertThat(reply.getIsHearbeat()).isFalse();
             assertThat(reply.getMatchIndex()).isZero();
             assertThat(reply.getNextIndex()).isEqualTo(1);
+
+            var chunk =
+                    SnapshotChunkProto.newBuilder().setTermIndex(TermIndex.valueOf(1, 0).toProto());
+            var snapshot =
+                    InstallSnapshotRequestProto.newBuilder()
+                            .setServerRequest(header)
+                            .setSnapshotChunk(chunk)
+                            .setLastRaftConfigurationLogEntryProto(entry.setIndex(0));
+            guarded.installSnapshot(snapshot.setLeaderTerm(0).build());
+            assertThat(division.getRaftConf().getLogEntryIndex())
+                    .as("after a former leader's chunk")
+                    .isEqualTo(1);
+
+            var heartbeat = append.clearEntries().setPreviousLog(TermIndex.valueOf(1, 1).toProto());
+            guarded.appendEntriesAsync(heartbeat.setLeaderCommit(1).build()).join();
+            guarded.installSnapshot(snapshot.setLeaderTerm(1).build());
+            assertThat(division.getRaftConf().getLogEntryIndex())
+                    .as("after a committed snapshot")
+                    .isEqualTo(1);
         }
     }
 }

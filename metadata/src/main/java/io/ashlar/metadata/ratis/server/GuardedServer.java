@@ -72,6 +72,9 @@ public final class GuardedServer implements InvocationHandler {
                     .forEach(info -> leaderCommits.accept(info.getCommitIndex()));
             return appends.append(request);
         }
+        if (asked instanceof InstallSnapshotRequestProto request) {
+            return server.installSnapshot(withoutOutdatedConfiguration(request));
+        }
         Object result;
         try {
             result = method.invoke(server, arguments);
@@ -84,6 +87,25 @@ public final class GuardedServer implements InvocationHandler {
                     division(server, request.getServerRequest().getRaftGroupId()), request, reply);
         }
         return result;
+    }
+
+    /** Ratis adopts the configuration in a chunk of a snapshot even if it refuses the chunk. */
+    private InstallSnapshotRequestProto withoutOutdatedConfiguration(
+            InstallSnapshotRequestProto request) throws IOException {
+        RaftServer.Division division =
+                division(server, request.getServerRequest().getRaftGroupId());
+        boolean isInstalled =
+                request.getSnapshotChunk().getTermIndex().getIndex()
+                        <= division.getRaftLog().getLastCommittedIndex();
+        boolean isOlder =
+                request.getLastRaftConfigurationLogEntryProto().getIndex()
+                        < division.getRaftConf().getLogEntryIndex();
+        boolean isOutdated =
+                request.getLeaderTerm() < division.getInfo().getCurrentTerm()
+                        || (isInstalled && isOlder);
+        return isOutdated
+                ? request.toBuilder().clearLastRaftConfigurationLogEntryProto().build()
+                : request;
     }
 
     /**
