@@ -29,9 +29,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The voters change while an append or a log is stalled. */
 @Tag("cluster")
+@Isolated // Ratis's injection points apply to the whole JVM
 class ConfigurationEntriesIT {
     private static final Duration TIMEOUT = TestEngines.TIMEOUT;
 

@@ -24,9 +24,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Faults that stop appends, or their replies, while heartbeats pass. */
 @Tag("cluster")
+@Isolated // Ratis's injection points apply to the whole JVM
 class LostAppendsIT {
     private static final Duration LIMIT = Duration.ofSeconds(15);
 

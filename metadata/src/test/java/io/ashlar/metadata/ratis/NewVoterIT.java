@@ -13,11 +13,13 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader is elected although the term has ended while the second voter was being added. */
 @Tag("cluster")
+@Isolated // Ratis's injection points apply to the whole JVM
 class NewVoterIT {
     private static final Duration TIMEOUT = TestEngines.TIMEOUT;
     private static final String APPEND = "RaftServerImpl.appendEntries";

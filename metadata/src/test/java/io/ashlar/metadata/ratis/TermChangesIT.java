@@ -31,9 +31,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A term ends while a node's log or an append is stalled. */
 @Tag("cluster")
+@Isolated // Ratis's injection points apply to the whole JVM
 class TermChangesIT {
     private static final Duration LIMIT = Duration.ofSeconds(15);
 
